@@ -78,6 +78,7 @@ has_all_keys() (            # REPLICA that has caught up. Only a pause of the wr
 )
 unsaved_users() (           # FILE ACL_LIST INFO: those whose logins or rights a restart would change
   file=$(setting "$1" aclfile) && saved=$(values "$${file:-/dev/null}" user && values "$1" user) || exit
+  saved=$(printf '%s\n' "$saved" | awk '{ for (i = 2; i <= NF; i++) if ($i ~ /^[a-zA-Z+-]/) $i = tolower($i); print }')    # Redis ignores the case of rules
   main=$([ -n "$file" ] || setting "$1" requirepass)    # with an aclfile, Redis ignores requirepass
   case $(setting "$1" acl-pubsub-default),$(field redis_version "$3") in allchannels,* | ,6.*) channels=1 ;; *) channels=0 ;; esac
   {

@@ -57,7 +57,7 @@ findings:
   no_agreement:
     severity: critical
     when: $cluster.agreed == false and $cluster.unknown == []
-    means: too few nodes answer, or they list different members
+    means: too few nodes answer, or they list different members. If half of them are lost for good, also if these are replicas, use belay recover
     evidence: $cluster.problems
   node_down:
     severity: critical

@@ -166,6 +166,18 @@ steps:
       $steps.copies.nodes as $all | ($all[] | select(.node == $here.name)) as $self
       | $self.slots == 0 or ($here.name | IN($steps.newest.masters | split(",")[]) | not) or tonumber < ([$all[] | select(.shard == $self.shard)] | length)
     otherwise: '"With min-replicas-to-write \(.), it would refuse writes as the master. Lower that with CONFIG SET first"'
+    out: { needs: tonumber }
+
+  stays:                                    # Redis moves a replica to a master that has none, as long as one is left
+    diagnose: No shard would lose a replica that min-replicas-to-write needs
+    when: 'any($steps.writable.nodes[]?; .needs > 1) and ([$steps.copies.nodes[]?] | group_by(.shard) | any(length == 1 and .[0].slots > 0))'
+    at: ${left}
+    run: lines=$(redis config get cluster-allow-replica-migration) && echo "$lines" | sed 1d
+    expect: |
+      . == "no" or ($steps.copies.nodes | group_by(.shard) | map(select(length == 1 and .[0].slots > 0)) as $bare
+        | (.[] | map(.node) | select(any(. == $here.name))) as $shard | [$shard[] | select(IN($steps.newest.masters | split(",")[]))][0] as $master
+        | $master == $here.name or ($steps.writable.nodes[] | select(.node == $master).needs) <= ([1, ($shard | length) - 1 - ($bare | length)] | max))
+    otherwise: '"Redis may move \($here.name) to a master without a replica, and then its own master would refuse writes. Run CONFIG SET cluster-allow-replica-migration no there, and CONFIG REWRITE"'
 
   saves:
     diagnose: Each remaining node can write its cluster-config-file, and each new master its data

@@ -10,6 +10,12 @@ steps:
     diagnose: It belongs to a shard with slots
     expect: $inputs.old.member.shard_slots != "" or $inputs.old.member.healthy != true
     otherwise: '"The shard of \($inputs.old.name) has no slots. Use belay add-node \($inputs.new.name) master, and then belay remove-node \($inputs.old.name)"'
+  writable:
+    diagnose: No master waits for the replica that has failed
+    expect: $before.members | any(.name == $inputs.old.name and .healthy) or all(.lacks_replicas != true)
+    otherwise: |
+      [$before.members[] | select(.lacks_replicas == true).name][0] as $master
+      | "\($master) refuses writes until it has another replica. Use belay add-node \($inputs.new.name) --set beside=\($master), and then belay remove-node \($inputs.old.name)"
   stays:                                    # otherwise a rollback would take the only replica that this shard has left
     diagnose: Redis would move no replica of its shard away
     expect: |                               # add-node names a member that has failed

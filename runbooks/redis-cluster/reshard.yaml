@@ -16,7 +16,9 @@ steps:
 
   whole:                                    # a master that is full may give slots away
     diagnose: All nodes are healthy, and no slot is half moved
-    expect: $before.agreed and ($before.members | all((.healthy or (.full and .id == $inputs.from.member.shard)) and .trouble == null and (.moving | not) and (.unseen // []) == []))
+    expect: |
+      $before.agreed and ($before.members | all((.id == $inputs.from.member.shard) as $gives | (.healthy or .full and $gives)
+        and (.trouble == null or $gives and (.trouble | contains("maxmemory")) and (.paused | not)) and (.moving | not) and (.unseen // []) == []))
     otherwise: |
       if $before.members | any(.moving) then "A slot is half moved. Wait, or finish it with redis-cli --cluster fix" else "Not all nodes are healthy. See belay status" end
 
@@ -79,15 +81,19 @@ steps:
       send() { client 0 ${from.user} "$secret" ${steps.masters.from} "$@"; }
       moving() { for_slots ${steps.shards.slots} "$1" | awk -v last=${slots} 'NR <= last'; }
       keys=$(moving 'cluster countkeysinslot %g' | send | add_up)
-      # A longer list would block the server. In a larger slot, these keys stand for the rest.
-      bytes=$(moving %g | awk '{ print "cluster countkeysinslot", $1; print "cluster getkeysinslot", $1, 100000 }' | send --no-raw |
-        awk '/^.integer/ { printf "ping \"weight %f\"\n", ($2 > 100000 ? $2 / 100000 : 1) } sub(/^ *[0-9]+\) /, "") { print "memory usage", $0, "samples 1000" }' | send | add_up)
+      # A longer list would block the server, or exceed its maxmemory. In a larger slot, these keys stand for the rest.
+      info=$(at ${steps.masters.from} info memory) && limit=$(number maxmemory "$info") && used=$(number used_memory "$info") || exit
+      room=$((limit == 0 ? 100000 : (limit - used) / 500))
+      most=$((room > 100000 ? 100000 : room < 1000 ? 1000 : room))
+      bytes=$(moving %g | awk -v most="$most" '{ print "cluster countkeysinslot", $1; print "cluster getkeysinslot", $1, most }' | send --no-raw |
+        awk -v most="$most" '/^.integer/ { printf "ping \"weight %f\"\n", ($2 > most ? $2 / most : 1) } sub(/^ *[0-9]+\) /, "") { print "memory usage", $0, "samples 1000" }' | send | add_up)
       printf '{"keys": %s, "bytes": %s}\n' "$keys" "$bytes"
     timeout: ${patience}
     parse: json
     expect: .keys.answers == $inputs.slots
     otherwise: '"belay could not count the keys in each slot"'
     out:
+      log: '[.bytes.sum, .keys.sum * 1000] | min'    # at most what the first shard logs when it deletes these keys
       share: |
         [$before.members[] | select(.id == $steps.shards.from).memory][0] as $all
         | if .keys.sum == 0 then 0 elif .bytes.answers < .keys.sum * 0.9 then 1 else [1, .bytes.sum / .bytes.answers * .keys.sum / $all] | min end
@@ -230,6 +236,14 @@ steps:
       or tonumber > [$before.members[] | select(.id == $steps.shards.from).memory][0] * 2 * $steps.moving.share
     otherwise: '"Its disk has only \(.) bytes free, and Redis refuses writes when it is full. Make room for twice the data that moves"'
 
+  source_disk:
+    diagnose: The disks of the first shard have room to log the deletions
+    at: members
+    run: lines=$(redis config get dir) && free_bytes "$(echo "$lines" | sed 1d)"
+    expect: |
+      ($before.members | all(.name != $here.name or .shard != $steps.shards.from or (.as_master.aof | not))) or tonumber > $steps.moving.log + 1000000
+    otherwise: '"Its append-only file grows with each key that moves, and Redis refuses writes when the disk is full. It has \(.) bytes free. Make room for \($steps.moving.log + 1000000), or move fewer slots"'
+
   settings: { use: common/check-redis-settings, with: { node: "${from}", to: "${to}", shards: "true" } }
 
   saves: { use: redis-cluster/check-saves, with: { node: "${to}" } }
@@ -307,7 +321,7 @@ steps:
     otherwise: '"While it receives the largest key, the master of \($inputs.to.name) needs \($steps.sizes.peak) bytes more. Raise its maxmemory for the move"'
 
   machine:                                  # maxmemory may be 0, or more than the machine has
-    diagnose: The machines of the second shard have memory for the keys
+    diagnose: The machines of both shards have memory for the move
     at: members
     run: |
       unit=$(systemctl show -p MainPID -p MemoryMax ${here.service}) && process=/proc/$(printf '%s\n' "$unit" | sed -n 's/^MainPID=//p') || exit
@@ -319,9 +333,12 @@ steps:
           if (space ~ /^[0-9]/) least(space - has["VmSize:"] * 1024)
           printf "%.0f\n", free }'
     expect: |
-      tonumber as $free | $before.members | all(.name != $here.name or .shard != $steps.shards.to
-        or $free > $steps.sizes.peak + if .maxmemory > 0 then [$steps.sizes.moves, .maxmemory - .memory] | min else $steps.sizes.moves end)
-    otherwise: '"Redis can get only \(.) bytes more there, and may need \($steps.sizes.moves + $steps.sizes.peak). A crash would lose keys. Move fewer slots, or give it more memory"'
+      tonumber as $free | $before.members | all(.name != $here.name or if .id == $steps.shards.from then $free > $steps.sizes.peak else .shard != $steps.shards.to
+        or $free > $steps.sizes.peak + if .maxmemory > 0 then [$steps.sizes.moves, .maxmemory - .memory] | min else $steps.sizes.moves end end)
+    otherwise: |
+      "Redis can get only \(.) bytes more there, and may need " + if $before.members | any(.name == $here.name and .id == $steps.shards.from)
+      then "\($steps.sizes.peak) to send its largest key. A crash would lose keys. Split that key, or give it more memory"
+      else "\($steps.sizes.moves + $steps.sizes.peak). A crash would lose keys. Move fewer slots, or give it more memory" end
 
   unchanged:
     diagnose: The nodes of both shards are as the checks have found them
@@ -336,15 +353,15 @@ steps:
     # belay: allow text-may-run because the values are a number and an address from the observation
     run: |
       owned() { at ${steps.masters.to} cluster nodes | awk '$3 ~ /myself/ { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) sum += $i ~ /-/ ? substr($i, index($i, "-") + 1) - $i + 1 : 1; print sum + 0 }' | grep .; }
-      secret=$(password) && before=$(owned) && more=${slots} && began=$(life_of ${steps.masters.to}) || exit
+      secret=$(password) && before=$(owned) && more=${slots} && began=$(life_of ${steps.masters.to}) && source=$(life_of ${steps.masters.from}) || exit
       # valkey-cli also ends with 0 if a move has failed.
       said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
         --cluster-from ${steps.shards.from} --cluster-to ${steps.shards.to} --cluster-slots ${slots} --cluster-pipeline ${steps.in_time.batch} 2>&1) &&
         # belay: allow text-in-arithmetic because awk prints only its sum
         [ "$(owned)" = $((before + more)) ] && exit
       said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
-      [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||
-        fail "$said The first shard has lost its master, and the next one does not know the half-moved slot. Do what belay status says before you fix that slot"
+      [ "$(life_of ${steps.masters.from} 2>/dev/null)" = "$source" ] && [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||
+        fail "$said The first shard has lost its master, or that has restarted. Its last writes may be lost, and a new master does not know the half-moved slot. Check your data, and do what belay status says before you fix that slot"
       [ "$(life_of ${steps.masters.to} 2>/dev/null)" = "$began" ] ||
         fail "$said The second master has restarted or does not answer, so moved keys and its own last writes may be lost. Check your data, and then run redis-cli --cluster fix" ${to.address}:${to.port}
       fail "$said A slot may be half moved: remove the cause, wait until belay status is healthy, then run redis-cli --cluster fix" ${to.address}:${to.port}

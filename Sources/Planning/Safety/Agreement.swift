@@ -93,8 +93,11 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
     if voting.trustsLeader, !voting.hasVotes {
       return refused("no member says that it leads, and too few others confirm the list of members")
     }
+    let (answered, needed) = ("only \(witnesses.count) of \(voterIDs.count)", quorum(of: voterIDs.count))
     return refused(
-      "only \(witnesses.count) of \(voterIDs.count) voters answered, and a quorum needs \(quorum(of: voterIDs.count))"
+      voting.hasVotes
+        ? "\(answered) voters answered, and a quorum needs \(needed)"
+        : "\(answered) members answered, and belay needs \(needed) to trust their list. The cluster may still serve"
     )
   }
   if let other = secondCluster(stale, newest: term) ?? majorityLeftOut(stale, of: reported) {

@@ -66,7 +66,7 @@ case_spare_that_cannot_start() {
   local dead settings
   dead=$(follower)
   on "$dead" 'systemctl stop etcd'
-  on n4 'sed -i /ETCD_PEER_KEY_FILE/d /etc/default/etcd'
+  on n4 'sed -i "s/^ETCD_PEER_KEY_FILE=.*/&.gone/" /etc/default/etcd'
   settings=$(on n4 'cat /etc/default/etcd')
   belay 5 replace-node "$dead" --with n4 --yes
   prints 3 voters

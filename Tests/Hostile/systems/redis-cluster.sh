@@ -1810,3 +1810,71 @@ END
   on n4 'test ! -e /was-root'
   says 'expected one number'
 }
+
+case_source_of_a_reshard_without_memory_or_disk() {
+  lab 3 0
+  on n1 "head -c 8000000 /dev/urandom | REDISCLI_AUTH=lab redis-cli -x set '{06S}'"
+  on n1 "process=\$(systemctl show -P MainPID $service) && prlimit --pid \$process --as=\$(awk '/VmSize/ { printf \"%.0f\", \$2 * 1024 + 20000000 }' /proc/\$process/status)"
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'to send its largest key'
+  redis n3 "eval 'for i = 1, 20000 do redis.call(\"set\", KEYS[1] .. i, 1) end' 1 '{a}'"
+  on n3 "systemctl stop $service && cp -a /var/lib/redis /root/kept && mount -t tmpfs -o size=2m small /var/lib/redis && cp -a /root/kept/. /var/lib/redis && systemctl start $service"
+  eventually 60 "$program" status
+  belay 4 reshard n3 n2 --set slots=5000 --yes
+  says 'grows with each key that moves'
+  prints 20000 redis n3 dbsize
+}
+
+case_source_of_a_reshard_that_is_full() {
+  lab 3 0
+  local used
+  redis n1 "eval 'for i = 1, 100000 do redis.call(\"set\", KEYS[1] .. string.rep(\"x\", 70) .. i, 1) end' 1 '{06S}'"
+  used=$(redis n1 info memory | sed -n 's/^used_memory://p')
+  redis n1 config set maxmemory $((used * 105 / 100)) maxmemory-policy allkeys-lru
+  on n1 'REDISCLI_AUTH=lab timeout 40 redis-cli -r 4000 -i 0.01 get b >/dev/null' &
+  belay 0 plan reshard n1 n2 --set slots=1
+  prints 100000 redis n1 dbsize
+  redis n1 config set maxmemory $((used * 9 / 10)) maxmemory-policy noeviction
+  redis n1 set b 1 2>&1 | grep OOM || true
+  redis n1 info errorstats | grep OOM
+  belay 0 plan reshard n1 n2 --set slots=1
+}
+
+case_recover_after_which_a_needed_replica_would_migrate() {
+  lab 7 0
+  local node
+  write_data
+  redis n1 config set min-replicas-to-write 2
+  for node in n2 n3; do on "$node" "systemctl stop $service" & done
+  wait
+  eventually 60 eval 'redis n1 cluster info | grep cluster_state:fail'
+  words=(recover 'n1,n4,n5,n6,n7' 'n2,n3' --yes --confirm 'go on without n2,n3 and lose what only they have')
+  belay 4 "${words[@]}"
+  says 'Redis may move n4 to a master without a replica'
+  for node in n4 n7; do never_migrate $node; done
+  belay 0 "${words[@]}"
+  sleep 10
+  takes_writes
+}
+
+case_deleted_user_with_rules_in_capitals() {
+  start 0
+  on n4 "echo 'user bob ON >leaked ~* +@ALL' >> /etc/redis/redis.conf && systemctl restart $service"
+  eventually 60 "$program" plan restart-node n4
+  redis n4 acl deluser bob
+  belay 4 restart-node n4 --yes
+  says deleted-user=bob
+}
+
+case_repairs_while_replicas_are_down() {
+  start 1
+  local node
+  redis n1 config set min-replicas-to-write 1
+  on n4 "systemctl stop $service"
+  eventually 30 eval '! takes_writes'
+  belay 4 replace-node n4 --with n7 --yes
+  says 'Use belay add-node n7 --set beside=n1'
+  for node in n5 n6; do on $node "systemctl stop $service"; done
+  belay 4 status
+  says 'only 3 of 6 members answered'
+}
