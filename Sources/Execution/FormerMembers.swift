@@ -124,7 +124,7 @@ extension Observer {
         let remedy =
           node.state == .spare
           ? "Stop it: belay resume \(run.start.run)"
-          : "Only the nodes that the recovery has kept have the writes since: stop this one, and start them"
+          : "Only the nodes that the recovery has kept have the writes since. If their data is intact, stop this one, and start them"
         return (node: node.name, remedy: remedy)
       }
     }

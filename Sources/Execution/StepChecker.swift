@@ -92,7 +92,7 @@ package struct StepChecker: Sendable {
         outage = outage ?? AwakeDeadline(outageLimit.time, clock: clock)
         if outage?.isOver == true {
           attempt.outcome = .failed(
-            reason: "belay does not wait longer, because clients cannot work: \(problem)")
+            reason: "belay does not wait longer, because the cluster has a new problem: \(problem)")
           return attempt
         }
       } else {

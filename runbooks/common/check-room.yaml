@@ -5,6 +5,7 @@ inputs:
   data: { type: string, pattern: '/[\w/.@+-]+', help: the file or directory to copy }
   to: { type: string, pattern: '/[\w/.@+-]+', help: "where the copies go; it need not exist yet" }
   copies: { type: int, default: 1, min: 1, help: how many copies }
+  reserve: { type: int, default: 0, min: 0, help: the bytes that the server needs beside them }
 
 steps:
   free:
@@ -12,9 +13,9 @@ steps:
     at: ${node}
     timeout: 10m
     run: |
-      to=${to} copies=${copies} bytes=$(du -sLB1 -- ${data} | head -n 1 | cut -f1 | tr -dc 0-9)
+      to=${to} copies=${copies} reserve=${reserve} bytes=$(du -sLB1 -- ${data} | head -n 1 | cut -f1 | tr -dc 0-9)
       [ -n "$bytes" ] || exit
       for level in $(seq 20); do [ -e "$to" ] || to=$(dirname -- "$to"); done
       free=$(df -B1 --output=avail -- "$to" | tail -n 1)
-      [ $free -gt $((bytes * copies)) ] ||
-        { echo "there is no room for a copy: it needs $((bytes * copies)) bytes, and $to has" $free >&2; exit 1; }
+      [ $free -gt $((bytes * copies + reserve)) ] ||
+        { echo "there is no room for a copy: it needs $((bytes * copies + reserve)) bytes, and $to has" $free >&2; exit 1; }

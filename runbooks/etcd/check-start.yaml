@@ -36,7 +36,7 @@ steps:
       [ "$data" -ef ${node.data_dir} ] || [ ! -d ${node.data_dir}/member ] || fail "it would start from $data, but data_dir in the inventory is" ${node.data_dir}
       unit=$(systemctl show -p User -p Group -p SupplementaryGroups -p DynamicUser -p LogsDirectory etcd) && user=$(printf '%s\n' "$unit" | sed -n 's/^User=//p') || exit
       as_server() ( cd / && runuser -u "$user" $(printf ' -G %s' $(id -Gn "$user") $(printf '%s\n' "$unit" | sed -n 's/.*Groups*=//p')) -- "$@" )
-      [ -z "$user" ] || for file in "$data/member/snap" "$data/member/snap/db" "$${log:-$data/member/wal}" "$${log:-$data/member/wal}"/*.wal; do
+      [ -z "$user" ] || for file in "$data" "$data/member/snap" "$data/member/snap/db" "$${log:-$data/member/wal}" "$${log:-$data/member/wal}"/*.wal; do
         # With DynamicUser, only the unit has a way there.
         case $unit in *DynamicUser=yes*) [ "$(stat -Lc %U -- "$file")" = root ] || continue ;; esac
         as_server test -w "$file" || fail "it would not start: the user $user cannot write $file"
@@ -53,6 +53,7 @@ steps:
           path_of priv-key "$all"; path_of pub-key "$all"; path_of config.file "$(one_per_line "$all")"); do
         if [ -z "$user" ]; then test -r "$file"; else as_server test -r "$file"; fi || fail "it would not start: the user $${user:-root} cannot read $file"
       done
+      check_room "$${log:-$data/member/wal}" "$data/member/snap"
       size=$(stat -c %s "$data/member/snap/db") && quota=$(quota_of "$all") && cluster=$(cluster_of_log "$${log:-$data/member/wal}") || exit
       [ -n "$cluster" ] || fail "belay cannot read the first file of its log in $${log:-$data/member/wal}, so it may not start. Replace the node"
       printf 'size=%s\nquota=%s\ncluster=%s\n' "$size" "$quota" "$cluster"

@@ -46,6 +46,14 @@ steps:
       mount: max_by(.used | tonumber).mount
     timeout: 10s
 
+  next_log:
+    diagnose: Each member has reserved its next log file
+    needs: []
+    at: members
+    run: find_log && if systemctl is-active -q etcd && lacks_next_log "$log"; then echo no; fi
+    out: { lacks: '. == "no"' }
+    timeout: 10s
+
   clock:
     diagnose: The clocks agree
     needs: []
@@ -71,6 +79,11 @@ steps:
     timeout: 10s
 
 findings:
+  no_next_log:
+    severity: critical
+    when: '[$steps.next_log.nodes[] | select(.ok and .lacks)]'
+    means: the disk of ${it.node} was full when etcd reserved its next log file. etcd will exit when it needs that file, even if there is room by then
+    mend: belay restart-node ${it.node}
   certificate_expired:
     severity: critical
     when: '[$steps.certificates.nodes[]? | select(.ok and .expired != [])]'

@@ -146,6 +146,22 @@ before_run: |
     [ -n "$data" ] || data=${here.data_dir}
     log=$${log:-$data/member/wal}
   }
+  check_room() {              # DIRECTORY…. etcd reserves its next log file of 64 MB, so it commits on a full disk until it dies
+    for place; do
+      free=$(stat -f -c '%a %S %c %d' -- "$place") || exit
+      echo "$free" | awk '{ exit !($1 * $2 >= 80000000 && ($3 == 0 || $4 > 4)) }' ||
+        fail "the disk of $place has less than 80 MB free, or no inodes, so etcd there may exit at any time. Make room, or replace that node"
+    done
+  }
+  lacks_next_log() { [ -n "$(find -H "$1" -maxdepth 1 -name '*.tmp' -size 0 ! -newermt '2 seconds ago' 2>/dev/null)" ]; }   # DIRECTORY. etcd tries only once
+  check_own_room() {          # of a running member. Its settings may have changed since its start
+    places=$(find_log 2>/dev/null && echo "$log $data/member/snap")
+    set -- ${here.data_dir}/member/wal ${here.data_dir}/member/snap $places
+    for place; do shift; [ ! -d "$place" ] || set -- "$@" "$place"; done
+    [ $# != 0 ] || fail "etcd runs there, but its data is gone. Replace that node first, or correct data_dir in the inventory"
+    check_room "$@"
+    for place; do ! lacks_next_log "$place" || fail "etcd there could not reserve its next log file, and will exit when it needs it. Restart that member first"; done
+  }
   data_times() { find_log && if [ -d "$log" ]; then echo $(stat -Lc %W -- "$log") $({ echo 0; find -H "$log" -name '*.wal' -printf '%Ts\n'; } | sort -n | tail -n 1); else echo 0 0; fi; }
   log_files() {               # prints the name and the megabytes of each one
     find_log && files=$(find -H "$log" -ignore_readdir_race -name '*.wal' -printf '%f %p\n') || exit
@@ -465,6 +481,7 @@ guard_runbooks:
   same_hash: { on: [add-learner, remove, transfer-leadership], use: etcd/check-hash }
   ahead: { on: [start, remove], use: etcd/check-ahead }
   commits: { on: [stop, remove, transfer-leadership], use: etcd/check-commit }
+  room: { on: [stop, remove, promote, transfer-leadership], use: etcd/check-room }
   no_force: { on: [add-learner, add-voter], use: etcd/check-force }
   replay: { on: add-learner, use: etcd/check-replay }
 

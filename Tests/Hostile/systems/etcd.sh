@@ -2539,3 +2539,64 @@ case_old_cluster_while_the_kept_member_is_down() {
   belay 4 diagnose lab
   says 'Only the nodes that the recovery has kept have the writes since'
 }
+
+# small_disk NODE: 300 MB for its data.
+small_disk() {
+  on "$1" 'systemctl stop etcd && cp -a /var/lib/etcd /root/kept && mount -t tmpfs -o size=300m small /var/lib/etcd &&
+    cp -a /root/kept/. /var/lib/etcd && rm -r /root/kept && systemctl start etcd'
+  eventually 30 prints 3 member_count
+}
+fill_disk() { on "$1" 'cat /dev/zero >> /var/lib/etcd/filler' || true; }
+
+case_full_disk_behind_a_reserved_log_file() {
+  start 0
+  local node other
+  node=$(follower) other=$(running | grep -vx -e "$(leader)" -e "$node")
+  small_disk "$node"
+  fill_disk "$node"
+  belay 4 restart-node "$node" --yes
+  says 'less than 80 MB free'
+  belay 4 remove-node "$other" --yes
+  says 'room:'
+  on "$node" 'systemctl stop etcd && rm -f /var/lib/etcd/default/member/wal/*.tmp'
+  fill_disk "$node"
+  on "$node" 'truncate -s -5M /var/lib/etcd/filler && systemctl start etcd && sleep 3 && rm /var/lib/etcd/filler'
+  belay 4 diagnose lab
+  says no_next_log
+  belay 4 restart-node "$other" --yes
+  says 'could not reserve its next log file'
+  belay 0 restart-node "$node" --yes
+  belay 0 diagnose lab
+}
+
+case_data_directory_that_is_closed_or_gone() {
+  start 0
+  local node other
+  node=$(follower) other=$(running | grep -vx -e "$(leader)" -e "$node")
+  on "$node" 'chown root: /var/lib/etcd/default && chmod 755 /var/lib/etcd/default'
+  belay 4 restart-node "$node" --yes
+  says 'cannot write /var/lib/etcd/default'
+  # etcd itself exits within 30 s.
+  on "$node" 'rm -r /var/lib/etcd/default/member'
+  belay 4 remove-node "$other" --yes
+  prints 3 voters
+}
+
+case_learner_without_room_for_its_next_log_file() {
+  start 1
+  on n4 'mount -t tmpfs -o size=100m,uid=etcd,mode=700 small /var/lib/etcd'
+  belay 5 add-node n4 --yes
+  says 'less than 80 MB free'
+  prints 3 eval 'any member list | wc -l'
+}
+
+case_recover_without_room_beside_its_copy() {
+  start 0
+  small_disk n1
+  lose_quorum
+  local node
+  for node in n2 n3; do on $node 'rm -r /var/lib/etcd/default/member'; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'there is no room for a copy'
+}
