@@ -2495,7 +2495,7 @@ case_spare_with_flags_that_its_unit_does_not_use() {
   echo 'ETCD_OPTS="--client-cert-auth --trusted-ca-file=/etc/etcd/pki/ca.crt"' | on n4 'cat >> /etc/default/etcd'
   belay 4 add-node n4 --yes
   says 'it would accept clients without a certificate'
-  drop_in n4 flags ExecStart= 'ExecStart=/usr/bin/etcd $ETCD_OPTS'
+  drop_in n4 flags ExecStart= "ExecStart=/usr/bin/etcd \$ETCD_OPTS"
   belay 0 add-node n4 --yes
   prints 4 voters
 }
@@ -2517,7 +2517,7 @@ case_open_quote_that_swallows_a_setting() {
   start 0
   local node
   node=$(follower)
-  printf '%s\n' 'ETCD_LOG_PACKAGE_LEVELS="etcdmain=INFO,\' 'etcdserver=INFO"' | on "$node" 'cat >> /etc/default/etcd'
+  printf 'ETCD_LOG_PACKAGE_LEVELS="etcdmain=INFO,\\\netcdserver=INFO"\n' | on "$node" 'cat >> /etc/default/etcd'
   belay 0 plan restart-node "$node"
   printf '%s\n' 'ETCD_INITIAL_CLUSTER_TOKEN="prod' 'ETCD_QUOTA_BACKEND_BYTES="8000000000"' | on "$node" 'cat >> /etc/default/etcd'
   belay 4 restart-node "$node" --yes
