@@ -24,8 +24,8 @@ steps:
     needs: []
     expect: |
       [$before.members[] | select(.healthy)] | group_by(.shard)
-      | all(length < 2 or .[0].shard_slots == "" or map(select(.persistent).name) != [$inputs.node.name])
-    otherwise: '"No other copy saves the data to its disk, so a power failure would lose all keys. Switch on appendonly or save on another one first"'
+      | all(length < 2 or .[0].shard_slots == "" or map(select(.persistent and (.as_master.aof or .cannot_exit != true)).name) != [$inputs.node.name])
+    otherwise: '"No other copy saves the data to its disk, so a power failure would lose all keys. On another one, first switch on appendonly or save, or repair its snapshots"'
 
   alike:                                    # a replica ignores these settings until it is the master
     diagnose: ${node} is not the last replica that would treat the data like its master

@@ -69,12 +69,13 @@ steps:
       "After a failover, \($inputs.node.name) could refuse or lose writes. Give it the \($steps.heir.worse | join(" and ")) of its master, or name that in the variable may_differ of the inventory"
 
   disk:
-    diagnose: Its disk has room for the snapshot of the master, and for its own append-only file
+    diagnose: Its disk has room for the snapshot of the master, and for its own files
     at: ${node}
     run: |
       log=$(setting ${node.config_file} appendonly) && load=$(setting ${node.config_file} repl-diskless-load) &&
         free=$(free_bytes ${node.data_dir}) || exit
-      case $log,$${load:-disabled} in yes,*) copies=2 ;; *,disabled) copies=1 ;; *) copies=0 ;; esac
+      points=$(values ${node.config_file} save) || exit    # Redis writes each snapshot beside the last one
+      case $log,$points in yes,*) copies=2 ;; *'""' | *"''") case $${load:-disabled} in disabled) copies=1 ;; *) copies=0 ;; esac ;; *) copies=2 ;; esac
       printf '{"copies": %s, "free": %s}\n' $copies "$free"
     parse: json
     expect: .free >= .copies * $steps.source.memory

@@ -35,7 +35,7 @@ steps:
     empty: ok
     run: |
       is_running || exit 0
-      load=$(setting ${here.config_file} repl-diskless-load) && log=$(setting ${here.config_file} appendonly) && room=$(has_room) || exit
-      [ "$${load:-disabled}" != disabled ] && [ "$log" != yes ] || echo "$room"
+      load=$(setting ${here.config_file} repl-diskless-load) && log=$(setting ${here.config_file} appendonly) || exit
+      case $log,$${load:-disabled} in yes,disabled) has_room 2 ;; yes,* | *,disabled) has_room ;; esac
     expect: . != "no"
     otherwise: '"After a restart it may need a full copy, and its disk may be too small for that. Make room there"'

@@ -148,11 +148,12 @@ free_bytes() {              # DIRECTORY. Redis writes each file under a new name
   free=$(stat -fc '%a %S %c %d' -- "$1") && set -- $free || exit
   if [ "$3" = 0 ] || [ "$4" -gt 4 ]; then echo $(($1 * $2)); else echo 0; fi
 }
-has_room() {                # prints whether its disk would take a file with all its data
+has_room() {                # [COPIES]: prints whether its disk would take that many files with all its data
   directory=$(setting ${here.config_file} dir) && info=$(redis info memory) || exit
   [ -d "$directory" ] || directory=${here.data_dir}
   free=$(free_bytes "$directory") || exit
-  if [ "$free" -gt "$(field used_memory "$info")" ]; then echo yes; else echo no; fi
+  used=$(number used_memory "$info") || exit
+  if [ "$free" -gt $((used * $${1:-1})) ]; then echo yes; else echo no; fi
 }
 can_save() {                # a master that cannot save refuses writes
   info=$(redis info persistence) || exit
@@ -167,6 +168,8 @@ needs_snapshots() {         # to take writes
 let_save() (                # PLACE. After a crash, a master gives its last snapshot to all replicas. That of a replica may be old, or missing
   info=$(at "$1" info persistence) && saves=$(at "$1" config get save) || exit
   case $(field aof_enabled "$info"),$saves in 0,*[0-9]) ;; *) exit 0 ;; esac
+  [ "$1" != ${here.address}:${here.port} ] || ! needs_snapshots || [ "$(has_room)" = yes ] ||
+    fail "$1 may have no room for a snapshot, and would then refuse writes. Make room, and run BGSAVE there"
   begun=
   for _ in $(seq 6000); do
     if [ "$(field rdb_bgsave_in_progress "$info")" = 0 ]; then

@@ -66,6 +66,7 @@ steps:
     at: ${left}
     run: |
       nodes=$(redis cluster nodes) && redis info && echo users:$(redis acl users) || exit
+      echo limit:$(redis config get replica-ignore-maxmemory 2>/dev/null)
       echo "$nodes" | awk '
         $3 ~ /myself/ { shard = ($4 == "-" ? $1 : $4); print "flags:" $3 }
         { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); slots[$1] += ends[n] - ends[1] + 1 } }
@@ -85,7 +86,7 @@ steps:
       until: .second_repl_offset | tonumber
       restarted: .master_link_down_since_seconds == "-1" and (keys | any(test("^db[0-9]+$")))
       skipped: .role != "master" and .unexpected_error_replies != "0"
-      incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0")
+      incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0" and (.limit | endswith("yes") | not))
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
       too_small: (.maxmemory | tonumber) as $limit | $limit > 0 and (.used_memory | tonumber) - (.mem_not_counted_for_evict | tonumber) > $limit
       rank: '[.unexpected_error_replies == "0", .evicted_keys == "0", all(.rdb_last_bgsave_status, .aof_last_write_status; . == "ok"), (.users | split(" ") | length), .aof_enabled == "1", (.flags | contains("nofailover") | not)]'   # among equally new ones

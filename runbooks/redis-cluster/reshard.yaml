@@ -83,8 +83,9 @@ steps:
       keys=$(moving 'cluster countkeysinslot %g' | send | add_up)
       # A longer list would block the server, or exceed its maxmemory. In a larger slot, these keys stand for the rest.
       info=$(at ${steps.masters.from} info memory) && limit=$(number maxmemory "$info") && used=$(number used_memory "$info") || exit
-      room=$((limit == 0 ? 100000 : (limit - used) / 500))
-      most=$((room > 100000 ? 100000 : room < 1000 ? 1000 : room))
+      longest=$(send -r 200 randomkey 2>/dev/null | wc -L)
+      room=$((limit == 0 ? 100000 : (limit - used) / (500 + 4 * longest)))
+      most=$((room > 100000 ? 100000 : room < 200 ? 200 : room))
       bytes=$(moving %g | awk -v most="$most" '{ print "cluster countkeysinslot", $1; print "cluster getkeysinslot", $1, most }' | send --no-raw |
         awk -v most="$most" '/^.integer/ { printf "ping \"weight %f\"\n", ($2 > most ? $2 / most : 1) } sub(/^ *[0-9]+\) /, "") { print "memory usage", $0, "samples 1000" }' | send | add_up)
       printf '{"keys": %s, "bytes": %s}\n' "$keys" "$bytes"
@@ -234,15 +235,18 @@ steps:
       ($before.members | all(.name != $here.name or .shard != $steps.shards.to))
       or ($steps.saving.nodes | any(.node == $here.name and (.aof | not) and .points == []))
       or tonumber > [$before.members[] | select(.id == $steps.shards.from).memory][0] * 2 * $steps.moving.share
-    otherwise: '"Its disk has only \(.) bytes free, and Redis refuses writes when it is full. Make room for twice the data that moves"'
+        + if $steps.saving.nodes | any(.node == $here.name and .points != []) then [$before.members[] | select(.id == $steps.shards.to).memory][0] else 0 end
+    otherwise: '"Its disk has only \(.) bytes free, and Redis refuses writes when it is full. Make room for twice the data that moves. With save points, it also needs room for its own data"'
 
   source_disk:
-    diagnose: The disks of the first shard have room to log the deletions
+    diagnose: The disks of the first shard have room to save the deletions
     at: members
     run: lines=$(redis config get dir) && free_bytes "$(echo "$lines" | sed 1d)"
     expect: |
-      ($before.members | all(.name != $here.name or .shard != $steps.shards.from or (.as_master.aof | not))) or tonumber > $steps.moving.log + 1000000
-    otherwise: '"Its append-only file grows with each key that moves, and Redis refuses writes when the disk is full. It has \(.) bytes free. Make room for \($steps.moving.log + 1000000), or move fewer slots"'
+      ([$before.members[] | select(.name == $here.name and .shard == $steps.shards.from)][0]) as $own
+      | $own == null or tonumber > (if $own.as_master.aof then $steps.moving.log + 1000000 else 0 end)
+        + if $steps.saving.nodes | any(.node == $here.name and .points != []) then $own.memory * (1 - $steps.moving.share) else 0 end
+    otherwise: '"It has only \(.) bytes free, and Redis refuses writes when its disk is full. Its append-only file grows with each key that moves, and its next snapshot needs room for the keys that stay. Make room there"'
 
   settings: { use: common/check-redis-settings, with: { node: "${from}", to: "${to}", shards: "true" } }
 

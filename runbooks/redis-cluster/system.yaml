@@ -25,7 +25,8 @@ before_run: |
   redis() { at ${here.address}:${here.port} "$@"; }
   unsaved_role() {
     nodes=$(redis cluster nodes) || exit
-    ! echo "$nodes" | grep -qE '@[0-9]+,[^ ,]+[^ ]* myself' || [ -n "$(setting ${here.config_file} cluster-announce-hostname)" ] || echo cluster-announce-hostname
+    now=$(echo "$nodes" | sed -nE 's/.*@[0-9]+,([^ ,]+)[^ ]* myself.*/\1/p')
+    [ -z "$now" ] || [ "$(setting ${here.config_file} cluster-announce-hostname)" = "$now" ] || echo cluster-announce-hostname
     now=$(redis config get cluster-require-full-coverage) || exit
     case $now,$(setting ${here.config_file} cluster-require-full-coverage) in *no, | *no,yes) echo cluster-require-full-coverage ;; esac
     # With a shorter timeout than the masters, a replica thinks its data too old before they let it take over.
@@ -181,7 +182,7 @@ observe:
         [ "$(setting ${here.config_file} tls-cluster)" != yes ] || fail "belay does not support Redis Cluster with TLS (tls-cluster yes)"
         keep_password
         redis cluster info && info=$(redis info server replication persistence memory keyspace stats errorstats) || exit
-        printf '%s\n' "$info"
+        printf '%s\n' "$info" | awk '!/^errorstat_/ || /^errorstat_OOM:/'    # a script can invent any number of errors
         file=$(field config_file "$info")
         [ "$file" -ef ${here.config_file} ] || fail "Redis runs with $${file:-no file}, but config_file in the inventory is" ${here.config_file}
         lost=$(unsaved "$info") || exit
@@ -377,6 +378,11 @@ guards:                       # `stop` includes `restart`
     require: $target.member.leads != true or ($cluster.members | all(.misnamed != true or .shard != $target.member.shard or .name == $target.name))
     because: a replica has the cluster-announce-hostname of another node, so clients would not find it as the master. Correct it there
     evidence: '[$cluster.members[] | select(.misnamed == true).name] | join(", ")'
+  known_hostname:             # if no node resolves these names, the clients may
+    on: transfer-leadership
+    require: $target.member | .leads != true or .foreign_name != null or (.shard as $own | $cluster.members | all(.shard != $own or .foreign_name == null))
+    because: the cluster-announce-hostname of a replica does not lead to it, so clients may not find it as the master. Correct that name
+    evidence: '[$cluster.members[] | select(.foreign_name != null) | "\(.name): \(.foreign_name)"] | join(", ")'
   can_exit:
     on: [stop, remove]
     require: $target.member.cannot_exit != true

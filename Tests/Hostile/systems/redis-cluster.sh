@@ -1878,3 +1878,69 @@ case_repairs_while_replicas_are_down() {
   belay 4 status
   says 'only 3 of 6 members answered'
 }
+
+case_no_room_for_a_second_snapshot() {
+  lab 3 1
+  local node
+  for node in n1 n2 n3; do redis $node config set appendonly no save "'3600 1'"; redis $node config rewrite; done
+  on n2 "head -c 20000000 /dev/urandom | REDISCLI_AUTH=lab redis-cli -x set c"
+  on n2 "systemctl stop $service && cp -a /var/lib/redis /root/kept && mount -t tmpfs -o size=38m small /var/lib/redis &&
+    rm -rf /root/kept/appendonlydir && cp -a /root/kept/. /var/lib/redis && systemctl start $service"
+  eventually 60 "$program" status
+  belay 4 reshard n1 n2 --set slots=5 --yes
+  says 'it also needs room for its own data'
+  belay 4 reshard n2 n3 --set slots=5 --yes
+  says 'its next snapshot'
+  on n4 "printf 'appendonly no\nsave 3600 1\n' >> /etc/redis/redis.conf && mount -t tmpfs -o size=32m,uid=redis small /var/lib/redis"
+  belay 4 add-node n4 --set beside=n2 --yes
+  says 'Make room in /var/lib/redis'
+}
+
+case_master_whose_snapshots_fail() {
+  start 0
+  local node
+  for node in n1 n4; do redis $node config set appendonly no save "'3600 1'" stop-writes-on-bgsave-error no; redis $node config rewrite; done
+  on n1 'rm -f /var/lib/redis/dump.rdb && mkdir /var/lib/redis/dump.rdb'
+  redis n1 bgsave
+  eventually 20 eval 'redis n1 info persistence | grep bgsave_status:err'
+  belay 4 remove-node n4 --yes
+  says 'No other copy saves the data'
+}
+
+case_old_hostname_in_a_file_and_a_flood_of_errors() {
+  start 0
+  local node
+  for node in n1 n2 n3 n4 n5 n6; do
+    on $node "echo $(address $node) $node.new.test >> /etc/hosts && echo cluster-announce-hostname $node.old.invalid >> /etc/redis/redis.conf"
+    redis $node config set cluster-announce-hostname $node.new.test cluster-preferred-endpoint-type hostname
+  done
+  on n1 "seq -f 'eval \"return redis.error_reply(ARGV[1])\" 0 \"E%g x\"' 30000 | REDISCLI_AUTH=lab redis-cli >/dev/null"
+  eventually 60 "$program" status
+  belay 4 restart-node n4 --yes
+  says 'would lose users or settings'
+  redis n4 config set cluster-announce-hostname n4.old.invalid
+  belay 4 move-leader n1 --yes
+  says 'known_hostname:'
+}
+
+case_replica_with_room_for_one_copy() {
+  start 0
+  on n1 "head -c 20000000 /dev/urandom | REDISCLI_AUTH=lab redis-cli -x set b"
+  on n4 "systemctl stop $service && echo 'save \"\"' >> /etc/redis/redis.conf && cp -p /var/lib/redis/nodes*.conf /root &&
+    mount -t tmpfs -o size=75m,uid=redis small /var/lib/redis && cp -p /root/nodes*.conf /var/lib/redis && systemctl start $service"
+  eventually 60 eval 'redis n4 info replication | grep link_status:up'
+  eventually 60 "$program" status
+  belay 4 restart-node n4 --yes
+  says 'it may need a full copy'
+}
+
+case_plan_of_a_reshard_with_long_names() {
+  lab 3 0
+  local used
+  redis n1 "eval 'for i = 1, 30000 do redis.call(\"set\", KEYS[1] .. string.rep(\"x\", 1000) .. i, 1) end' 1 '{06S}'"
+  used=$(redis n1 info memory | sed -n 's/^used_memory://p')
+  redis n1 config set maxmemory $((used * 12 / 10)) maxmemory-policy allkeys-lru
+  on n1 'REDISCLI_AUTH=lab timeout 40 redis-cli -r 40000 -i 0.001 get b >/dev/null' &
+  belay 0 plan reshard n1 n2 --set slots=1
+  prints 30000 redis n1 dbsize
+}
