@@ -12,6 +12,7 @@ steps:
     at: controller
     run: |
       cd -- ${certs} && openssl verify -CAfile ca.crt -untrusted ${name}.crt ${name}.crt || exit
+      ! grep -q 'PRIVATE KEY-----' ca.crt ${name}.crt || { echo ca.crt or ${name}.crt "also contains a private key. Take it out: all users may read a certificate" >&2; exit 1; }
       openssl x509 -in ${name}.crt -noout -checkend ${seconds} || exit
       kind=-verify_hostname
       case ${address} in *:* | *.*[0-9]) kind=-verify_ip ;; esac

@@ -26,18 +26,21 @@ steps:
     otherwise: '"\($inputs.version) is of another series than the installed \(.). belay allows only a newer one, with `--set irreversible=true`"'
 
   used:                                     # a server from /usr/local would start again with its old version
-    diagnose: A running program uses ${package}
+    diagnose: A running server uses ${package}
     at: members - ${skip}
     run: |
       source=$(dpkg-query -Wf '$${source:Package}' ${package}) && all=$(dpkg-query -Wf '$${source:Package} $${db:Status-Status} $${Package}\n') || exit
       files=$(dpkg -L $(echo "$all" | awk -v source="$source" '$1 == source && $2 == "installed" { print $3 }')) || exit
       files=$(echo "$files" | grep '^/' | grep -v '^/etc/' | tr '\n' '\0' | xargs -0 sh -c 'find -L "$@" -maxdepth 0 -type f -exec realpath {} +' sh 2>/dev/null)
-      open=$({ cat /proc/[0-9]*/maps | awk '{ print $6 }'; find /proc/[0-9]*/fd -type l -printf '%l\n'; cat /proc/[0-9]*/cmdline | tr '\0' '\n'; } 2>/dev/null)
+      # A client may come from the same source, but it listens at no port.
+      servers=$({ cat /proc/net/tcp /proc/net/tcp6; find /proc/[0-9]*/fd -lname 'socket:*' -printf '%l %h\n'; } 2>/dev/null |
+        awk '$4 == "0A" { listens["socket:[" $10 "]"] } $1 in listens { sub(/\/fd$/, "", $2); print $2 }' | sort -u)
+      open=$(for one in $servers; do awk '{ print $6 }' "$one/maps"; find "$one/fd" -type l -printf '%l\n'; tr '\0' '\n' < "$one/cmdline"; done 2>/dev/null)
       # RabbitMQ keeps no file of its package open. Only its unit names one.
-      units=$(systemctl list-units --type=service --state=running --plain --no-legend | cut -d ' ' -f 1)
+      units=$(for one in $servers; do grep -osE '[^/]+[.]service$' "$one/cgroup"; done | sort -u)
       started=$(systemctl show -P ExecStart $units | sed -n 's/^{ path=\([^ ]*\) .*/\1/p' | xargs -r realpath -m)
       printf '%s\n' "$files" - "$open" "$started" | awk '$0 == "-" { open = 1 } !open { own[$0] } open && /^\// && ($1 in own) { found = 1 } END { exit !found }' ||
-        { echo "no running program uses a file of" ${package}", so an upgrade of it would change nothing" >&2; exit 1; }
+        { echo "no running server uses a file of" ${package}", so an upgrade of it would change nothing" >&2; exit 1; }
 
   unchanged:                                # dpkg keeps a change only in a file of settings, marked with c
     diagnose: The installation will overwrite no change that somebody has made

@@ -26,7 +26,12 @@ steps:
           [ "$now" = "$old" ] || [ "$now" = "$(cat version)" ] ||
             { echo "$name has been changed to $now since this run, and $old may not read its data" >&2; exit 75; }
         done < old
-        dpkg --force-confold -i ./*.deb && SYSTEMD_OFFLINE=0 systemctl daemon-reload && rm -f changed
+        for _ in $(seq 60); do              # dpkg does not wait for its lock
+          if said=$(LC_ALL=C dpkg --force-confold -i ./*.deb 2>&1); then SYSTEMD_OFFLINE=0 systemctl daemon-reload && rm -f changed; exit; fi
+          case $said in *'locked by another process'*) sleep 2 ;; *) printf '%s\n' "$said" >&2; exit 1 ;; esac
+        done
+        echo "another program has held the lock of dpkg for two minutes. Try again when it has ended" >&2
+        exit 75
 
   final:
     act: Install the new packages on ${node}

@@ -6,15 +6,16 @@ inputs:
 
 steps:
   purpose:                                  # etcd passes each HTTP request to its own port, as a client with this certificate
-    diagnose: Read whether its certificate for clients lacks clientAuth
+    diagnose: Read whether its certificate for clients lacks clientAuth, or an authority that it trusts
     when: $inputs.node.client_url | startswith("https")
     at: ${node}
     run: |
       all=$(settings) && all=$(one_per_line "$all" | sed -E '/^peer-transport/,/^[a-z]/ d; /(--|ETCD_)peer/I d') || exit
       file=$({ path_of cert.file "$all"; path_of client.cert.file "$all"; } | tail -n 1)
-      [ -n "$file" ] && [ -n "$(path_of trusted.ca.file "$all")" ] || exit 0
+      ca=$(path_of trusted.ca.file "$all" | tail -n 1)
+      [ -n "$file" ] && [ -n "$ca" ] || exit 0
       uses=$(openssl x509 -noout -purpose -in "$file") || fail "belay could not read $file"
-      case $uses in *'SSL client : No'*) echo "$file" ;; esac
+      case $uses in *'SSL client : No'*) echo "$file" ;; *) openssl verify -no_check_time -partial_chain -CAfile "$ca" -untrusted "$file" "$file" >/dev/null 2>&1 || echo "$file" ;; esac
     out: { file: . }
 
   gateway:
@@ -23,4 +24,4 @@ steps:
     at: healthy
     run: page ${here.client_url}/v3/cluster/member/list --data '{}' >/dev/null 2>&1; echo $?
     expect: . == "22" or $inputs.effect != "add-learner" and $here.name != $inputs.node.name    # 22: etcd answers with an error
-    otherwise: '"\($steps.purpose.file) on \($inputs.node.name) lacks the key usage clientAuth, so clients that use HTTP, such as Patroni, would fail there. Replace it"'
+    otherwise: '"\($steps.purpose.file) on \($inputs.node.name) lacks the key usage clientAuth, or its authority is not in ETCD_TRUSTED_CA_FILE, so clients that use HTTP, such as Patroni, would fail there. Correct that first"'

@@ -11,6 +11,13 @@ inputs:
   patience: { type: duration, default: 5m, help: how long each member may take to serve again }
 
 steps:
+  home:                                     # the script of Debian's package runs chmod 700 on it, also in a rollback
+    diagnose: etcd could still reach its data after the installation
+    at: members - ${skip}
+    run: |
+      user=$(systemctl show -P User etcd) && owner=$(stat -Lc %U /var/lib/etcd 2>/dev/null || echo "$user") || exit
+      case ${here.data_dir}/ in /var/lib/etcd/*) ;; *) exit 0 ;; esac
+      [ "$${user:-root}" = root ] || [ "$owner" = "$user" ] || fail "the package would close /var/lib/etcd to all but $owner. Run chown $user /var/lib/etcd"
   fetch:
     use: common/fetch-package
     with: { package: "${package}", version: "${version}", irreversible: "${irreversible}", skip: "${skip}" }

@@ -13,6 +13,7 @@ steps:
     each: { peer: members }
     run: |
       openssl x509 -noout -in ${certs}/${peer.name}.crt || exit
+      ! grep -q 'PRIVATE KEY-----' ${certs}/${peer.name}.crt || { echo ${peer.name}.crt "also contains a private key. Take it out: all users may read a certificate" >&2; exit 1; }
       for line in $(grep -n 'BEGIN CERTIFICATE' ${certs}/${peer.name}.crt | cut -d : -f 1); do
         tail -n +"$line" ${certs}/${peer.name}.crt | openssl x509 -noout -checkend 604800 >&2 || exit
       done
@@ -36,6 +37,12 @@ steps:
     at: members
     run: openssl x509 -noout -purpose -in ${path}.crt
     out: { for_clients: 'contains("SSL client : Yes")' }
+
+  gateway:
+    diagnose: Read which members serve the HTTP API
+    at: members
+    run: page ${here.client_url}/v3/cluster/member/list --data '{}' >/dev/null 2>&1; echo $?
+    out: { serves: . == "0" }
 
   purposes:                                 # a follower only answers its leader, so a restart does not show this
     diagnose: Each certificate serves for both ends of a connection between members
@@ -77,7 +84,7 @@ steps:
             ! signs "$old" || was_whole=1
             ! issues "$old" || ! issues "$new" || same_issuer=true
           done
-          [ "$same_root" = true ] || fail "another authority has signed the new certificate, so clients may refuse it. If they all trust that one, add --set new_authority=true"
+          [ "$same_root,$same_issuer" != false,false ] || fail "another authority has signed the new certificate, so clients may refuse it. If they all trust that one, add --set new_authority=true"
           # If the old file lacks its intermediate authority, the clients have that one, and maybe no other.
           [ -z "$has_root" ] || [ -n "$is_whole" ] || [ "$was_whole,$same_issuer" = ,true ] ||
             fail "clients that lack its intermediate authority would refuse the new certificate. Append its intermediate authority to the file"
@@ -92,7 +99,7 @@ rolling:                                    # open connections keep the old cert
       copy: { from: "${certs}/${member.name}.crt", path: "${path}.crt" }
     trusted:
       verify: The cluster's authority has signed it
-      run: ca=$(authority_of ${path}.crt) && openssl verify -CAfile "$ca" -untrusted ${path}.crt ${path}.crt
+      run: ca=$(authority_of ${path}.crt) && openssl verify -partial_chain -CAfile "$ca" -untrusted ${path}.crt ${path}.crt
     key:
       act: Copy its key
       copy: { from: "${certs}/${member.name}.key", path: "${path}.key" }
@@ -107,4 +114,11 @@ rolling:                                    # open connections keep the old cert
           [ "$found" != "$new" ] || exit 0
         done
         fail "neither of its ports presents" ${path}.crt". Name the files that etcd really reads with --set path=PATH"
+      within: 20s
+    http:                                   # etcd passes these requests to its own port, and must trust its new certificate for that
+      verify: It still serves the HTTP API
+      when: $steps.gateway.nodes | any(.node == $member.name and .serves)
+      run: |
+        page ${member.client_url}/v3/cluster/member/list --data '{}' >/dev/null 2>&1 ||
+          fail "clients that use HTTP, such as Patroni, fail there now. ETCD_TRUSTED_CA_FILE needs the authority of the new certificate"
       within: 20s

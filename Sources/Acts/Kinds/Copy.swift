@@ -66,7 +66,23 @@ package struct PlannedCopy: PlannedAct, Codable, Hashable {
     guard let bytes = try site.readFile?(source), FileDigest(of: bytes) == content else {
       throw MissingValue(description: "\(source) has changed since the plan was made")
     }
+    if exposesAKey(bytes) {
+      throw MissingValue(
+        description: "\(source) contains a private key, and all users could read \(path). "
+          + "Take the key out of that file, or give the act a mode such as \"0600\"")
+    }
     return PreparedCommand(display: display, command: command, stdin: bytes)
+  }
+
+  /// A key that only replaces another readable one makes nothing worse. A program may have these words in its code.
+  private func exposesAKey(_ bytes: [UInt8]) -> Bool {
+    let oldMode = if case .file(_, let mode, _)? = previous { mode } else { String?.none }
+    guard bytes.count < 100_000, Int(mode ?? oldMode ?? "0644", radix: 8).map({ $0 & 4 }) != 0 else {
+      return false
+    }
+    let text = String(decoding: bytes, as: UTF8.self)
+    return text.contains("PRIVATE KEY-----")
+      && (mode != nil || oldMode == nil || text.contains("CERTIFICATE-----"))
   }
 
   package func prepareUndo(in site: ActSite) throws -> PreparedCommand {

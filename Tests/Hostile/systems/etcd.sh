@@ -2600,3 +2600,50 @@ case_recover_without_room_beside_its_copy() {
   belay 4 "${words[@]}" --yes
   says 'there is no room for a copy'
 }
+
+case_upgrade_beside_a_client_a_closed_home_and_the_lock_of_dpkg() {
+  start 0
+  local node version
+  for node in n1 n2 n3; do version=$(on $node 'standin offer etcd-server'); done
+  on n1 'chown root: /var/lib/etcd && chmod 755 /var/lib/etcd'
+  belay 4 rolling-upgrade --set "version=$version+lab" --yes
+  says 'would close /var/lib/etcd'
+  on n1 'chown etcd: /var/lib/etcd'
+  belay 0 rolling-upgrade --set "version=$version+lab" --set skip=n2,n3 --yes
+  on n1 "systemd-run -u apt python3 -c 'import fcntl, time; lock = open(\"/var/lib/dpkg/lock-frontend\", \"w\"); fcntl.lockf(lock, fcntl.LOCK_EX); time.sleep(60)'"
+  belay 5,6 rollback last --yes
+  never_says 'NOT UNDONE'
+  prints "$version" on n1 'dpkg-query -W etcd-server | cut -f 2'
+  prints 3 member_count
+  on n2 'cp /usr/bin/etcd /usr/local/bin'
+  drop_in n2 own ExecStart= ExecStart=/usr/local/bin/etcd
+  on n2 'systemctl restart etcd && systemd-run -u watcher etcdctl --dial-timeout=10m --command-timeout=10m get key'
+  belay 4 rolling-upgrade --set "version=$version+lab" --yes
+  says 'would change nothing'
+}
+
+case_certificate_with_its_key_or_from_an_authority_that_only_clients_know() {
+  start 0
+  local node
+  mkdir certs
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=next -keyout ca.key -out ca.crt
+  for node in n1 n2 n3; do
+    on $node "cd /etc/etcd/pki && for file in ca.crt server.crt server.key; do cp -p \$file old-\$file; done &&
+      sed -i -E '/PEER|TRUSTED/ s,pki/,pki/old-,' /etc/default/etcd && cat >> ca.crt && systemctl restart etcd" <ca.crt
+    openssl req -x509 -newkey rsa:2048 -nodes -CA ca.crt -CAkey ca.key -keyout certs/$node.key -out certs/$node.crt \
+      -subj "$(on $node 'openssl x509 -noout -subject -nameopt compat -in /etc/etcd/pki/server.crt' | sed s/subject=//)" \
+      -addext "subjectAltName=IP:$(address $node),IP:127.0.0.1,DNS:localhost,DNS:$node"
+  done
+  words=(run etcd/rotate-certs --set "certs=$PWD/certs" --set new_authority=true --yes)
+  cp certs/n1.crt alone
+  cat certs/n1.key >>certs/n1.crt
+  belay 4 "${words[@]}"
+  says 'also contains a private key'
+  mv alone certs/n1.crt
+  belay 5 "${words[@]}"
+  says 'clients that use HTTP'
+  on n3 'cat > /etc/etcd/pki/old-ca.crt' <ca.crt
+  on n3 'sed -i /PEER_TRUSTED/s,old-,, /etc/default/etcd'
+  belay 4 restart-node n3 --yes
+  says 'its authority is not in ETCD_TRUSTED_CA_FILE'
+}
