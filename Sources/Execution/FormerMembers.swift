@@ -113,7 +113,7 @@ struct FormerMembers {
 }
 
 extension Observer {
-  /// A sentence for each lost node that a recovery has still to stop, and that runs. Nobody observes it as a spare. As a
+  /// A sentence for each lost node that a recovery has still to stop, and that runs. belay does not observe a spare. As a
   /// member it may have joined the new cluster, unless only lost nodes serve.
   package func lostNodesThatRun(after runs: [RunLog.Replay], in now: Observation?) async -> [String] {
     let serving = Set(now?.reports.filter { $0.state == .serves }.map(\.node) ?? [])

@@ -36,6 +36,7 @@ import Transport
       }
       if request.command.hasSuffix("\nforces_new") { return printed("false") }
       if request.command.hasSuffix("\nexpired_certificates") { return printed("") }
+      if request.command.hasSuffix("then echo no; fi") { return printed("") }
       let asksEtcd = request.command.contains("metrics | sed") || request.command.hasSuffix("alarm list")
       if stopped.contains(node), asksEtcd {
         return .answer(CommandResult(exit: .status(1), stdout: CapturedOutput(bytes: [], total: 0)))
@@ -116,7 +117,9 @@ import Transport
     #expect(report.findings == [])
     #expect(report.steps.allSatisfy { $0.problem == nil }, "\(report.steps.compactMap(\.problem))")
     #expect(
-      report.steps.map(\.step.id.rawValue) == ["status", "alarms", "disk", "clock", "start", "certificates"])
+      report.steps.map(\.step.id.rawValue) == [
+        "status", "alarms", "disk", "next_log", "clock", "start", "certificates",
+      ])
   }
 
   @Test func aMemberThatIsDownIsFoundWithItsEvidenceAndWhatMendsIt() async throws {

@@ -2610,8 +2610,15 @@ case_upgrade_beside_a_client_a_closed_home_and_the_lock_of_dpkg() {
   says 'would close /var/lib/etcd'
   on n1 'chown etcd: /var/lib/etcd'
   belay 0 rolling-upgrade --set "version=$version+lab" --set skip=n2,n3 --yes
-  on n1 "systemd-run -u apt python3 -c 'import fcntl, time; lock = open(\"/var/lib/dpkg/lock-frontend\", \"w\"); fcntl.lockf(lock, fcntl.LOCK_EX); time.sleep(60)'"
-  belay 5,6 rollback last --yes
+  on n1 'cat > /root/apt.py && systemd-run -u apt timeout 300 python3 /root/apt.py' <<'END'
+import fcntl, os, time
+lock = open("/var/lib/dpkg/lock-frontend", "w")
+fcntl.lockf(lock, fcntl.LOCK_EX)
+while os.system("systemctl is-active -q etcd") == 0:
+    time.sleep(1)
+time.sleep(20)
+END
+  belay 0 rollback last --yes
   never_says 'NOT UNDONE'
   prints "$version" on n1 'dpkg-query -W etcd-server | cut -f 2'
   prints 3 member_count
