@@ -52,7 +52,7 @@ next_version() {            # of the program that its unit starts
   said=$("$program" --version) || exit
   printf '%s\n' "$said" | sed -n 's/.* v=\([0-9.]*\) .*/\1/p' | grep . || fail "$program does not tell its version"
 }
-field() { printf '%s\n' "$2" | sed -n "s/^$1://p"; }   # NAME INFO
+field() { printf '%s\n' "$2" | sed -n "s/[[]/(/g; s/^$1://p"; }   # NAME INFO. In arithmetic, bash would run a command after a [
 number() {                  # NAME INFO, for arithmetic. A client that poses as a replica can add any line to INFO
   found=$(field "$1" "$2")
   case $${found#-} in '' | *[!0-9]*) fail "belay expected one number as $1 in INFO, and got another text. See CLIENT LIST TYPE replica" ;; esac
