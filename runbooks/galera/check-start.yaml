@@ -167,10 +167,7 @@ steps:
     when: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name))
     at: ${node}
     run: |
-      log=$(outside_logs) || exit
-      if [ -z "$log" ] && my_print_defaults --mysqld | grep -qiE '^--(loose.)?log.bin(=|$)'; then
-        for first in ${node.data_dir}/*.[0-9][0-9][0-9][0-9][0-9][0-9]; do case $first in *relay*) ;; *) [ ! -e "$first" ] || log=$${first%.*} ;; esac; done
-      fi
+      log=$(binary_logs) || exit
       echo "log: $log"
       [ ! -e ${node.data_dir}/grastate.dat ] || grep '^seqno:' ${node.data_dir}/grastate.dat
     parse: keys

@@ -6,7 +6,7 @@ inputs:
 steps:
   unlink:
     act: Delete the second names of its binary logs
-    when: $before.members | any(.name == $inputs.node.name and .outside_logs)
+    when: $before.members | any(.name == $inputs.node.name and .has_logs)
     at: ${node}
     run: unlink_logs ${run.id}
     out:

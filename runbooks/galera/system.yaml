@@ -311,16 +311,40 @@ before_run: |
       ! ls -d -- "$log".[0-9]* >/dev/null 2>&1 || echo "$log" ;;
     esac
   }
+  binary_logs() {             # prints their name if it has some, wherever they are
+    log=$(setting log.bin) || return
+    case $log in
+      '') options=$(my_print_defaults --mysqld) || return
+        printf '%s\n' "$options" | grep -qiE '^--(loose.)?log.bin(=|$)' || return 0
+        log=$(ls -t ${here.data_dir} | grep -v relay | grep -m 1 '[.][0-9]\{6,\}$') || return 0
+        log=${here.data_dir}/$${log%.*} ;;
+      /*) ;;
+      *) log=${here.data_dir}/$log ;;
+    esac
+    ls -d -- "$log".[0-9]* >/dev/null 2>&1 || log=$(dirname -- "$log")/$(basename -- "$log" | cut -d . -f 1)
+    ! ls -d -- "$log".[0-9]* >/dev/null 2>&1 || echo "$log"
+  }
+  second_names() {            # RUN LOG: sets `kept`, their prefix. Of the data directory, a full copy keeps only files such as *.log
+    kept=$${2%/*}
+    case $2 in ${here.data_dir}/*) [ "$(stat -Lc %d -- "$kept")" != "$(stat -Lc %d -- ${here.data_dir})" ] || kept=${here.data_dir} ;; esac
+    kept=$kept/set-aside-$1
+  }
   link_logs() {               # RUN: gives those logs a second name, which needs no room
-    log=$(outside_logs) && kept=$${log%/*}/set-aside-$1 || exit
-    [ -z "$log" ] || [ -e "$kept" ] || { as_mysql mkdir -p -- "$kept.part" && as_mysql ln -ft "$kept.part" -- "$log".[0-9]* && as_mysql mv -T -- "$kept.part" "$kept"; }
+    log=$(binary_logs) || exit
+    [ -n "$log" ] || return 0
+    second_names "$1" "$log"
+    for file in "$log".[0-9]*; do [ -e "$kept.$${file##*/}.log" ] || as_mysql ln -T -- "$file" "$kept.$${file##*/}.log" || return; done
   }
   unlink_logs() {             # RUN: deletes the second names, unless a log has lost its first one
-    log=$(setting log.bin) && kept=$(dirname -- "$log")/set-aside-$1 || exit
-    [ -e "$kept" ] || return 0
-    for file in "$kept"/*; do [ "$file" -ef "$${kept%/*}/$${file##*/}" ] ||
-      { echo "to do:" ${here.name} "has deleted binary logs during its start. They are in $kept. Delete them when you no longer need them"; return; }; done
-    (cd / && as_mysql find "$kept" -maxdepth 1 -delete)
+    log=$(binary_logs) && { [ -n "$log" ] || log=$(setting log.bin); } || exit
+    case $log in /*) ;; *) log=${here.data_dir}/$log ;; esac
+    second_names "$1" "$log"
+    for file in "$kept".*.log; do
+      first=$${file##*/set-aside-$1.}
+      [ ! -e "$file" ] || [ "$file" -ef "$${log%/*}/$${first%.log}" ] ||
+        { echo "to do:" ${here.name} "has deleted binary logs during its start. They are kept as $kept.*. Delete them when you no longer need them"; return; }
+    done
+    as_mysql rm -f -- "$kept".*.log
   }
   next_source() (             # for a server that is stopped: the hosts outside the cluster from which its next start replicates
     options=$(my_print_defaults --mysqld) && name=$(setting master.info.file) && cd ${here.data_dir} || exit
@@ -407,7 +431,7 @@ observe:
         list=$(filters) || exit
         # No variable shows these filters of the running server.
         echo FILTERS=$list $(sql -Ee 'set session wsrep_on = off; show master status' 2>/dev/null | sed -nE 's/^ *(Binlog_(Do|Ignore)_DB): (.+)/\1=\3/p' | tr A-Z a-z)
-        list=$(outside_logs) && echo "LOGS=$list" || exit
+        list=$(binary_logs) && echo "LOGS=$list" || exit
         list=$(find -H "$(value DATADIR)" -ignore_readdir_race -maxdepth 2 \( -name '*.isl' -o -type l \( -name '*.M[AY][DI]' -o -xtype d \) \)) || exit
         echo OUTSIDE=$list
         problem=$(value DATADIR | disk_trouble) && echo "DISK=$problem" || exit
@@ -456,7 +480,7 @@ observe:
           filters: ([.FILTERS // "" | splits(" ")] + [to_entries[] | select((.key | test("^(REPLICATE|BINLOG)_")) and .value != "") | "\(.key | ascii_downcase)=\(.value)"] - [""] | unique),
           position: (.WSREP_LAST_COMMITTED // "0" | tonumber), cached_from: (.WSREP_LOCAL_CACHED_DOWNTO // "0" | tonumber),
           copy_blocks: (.WSREP_SST_METHOD // "" | contains("backup") | not), donors: (.WSREP_SST_DONOR // "" | split(",")),
-          outside: ((.OUTSIDE // "") != ""), outside_logs: ((.LOGS // "") != ""), hosts: (.HOSTS // "" | split(" ") | unique), node_name: .WSREP_NODE_NAME, process: .WSREP_GCOMM_UUID,
+          outside: ((.OUTSIDE // "") != ""), has_logs: ((.LOGS // "") != ""), hosts: (.HOSTS // "" | split(" ") | unique), node_name: .WSREP_NODE_NAME, process: .WSREP_GCOMM_UUID,
           unseen: (.UNSEEN // "" | split(" ") | . + if ($status.LACKS // "0" | tonumber) > length then $arbitrators else [] end),
           events: (.EVENTS // "" | split("//") | sort), runs_events: (.EVENT_SCHEDULER | on), server_id: .SERVER_ID, all_events: (.ALL_EVENTS // "" | split("//") | sort),
           disabled_events: (.DISABLED_EVENTS // "" | split("//")),    # only the member that got ALTER EVENT … DISABLE says so

@@ -1970,7 +1970,7 @@ case_writes_that_outrun_the_cache_during_a_recovery() {
     on n1 "yes 'insert into big (text) values (space(10000));' | head -n 4000 | mariadb lab" && on n2 'rm /var/lib/mysql/began' &
   belay 0 resume last
   says 'n3 has deleted binary logs'
-  on n3 'test -s /srv/logs/set-aside-*/bin.000003'
+  on n3 'test -s /srv/logs/set-aside-*.bin.000003.log'
   on n2 '! ls -d /srv/logs/set-aside-*'
   data_is_whole
 }
@@ -2081,11 +2081,12 @@ case_converted_table_a_taken_port_and_an_old_init_file() {
   says 'changes logins at each start'
 }
 
-case_slow_restart_of_a_member_with_binary_logs() {
-  start 0
-  on n3 "install -d -o mysql /srv/logs && printf '[mysqld]\nlog_bin=/srv/logs/bin\n' >> $config && systemctl restart $service"
+# restart_slowly SETTING DIRECTORY, of the binary logs of n3
+restart_slowly() {
+  on n3 "install -d -o mysql /srv/logs && printf '[mysqld]\n$1\n' >> $config && systemctl restart $service"
   belay 0 restart-node n3 --yes
-  prints '' on n3 'find /srv/logs -mindepth 1 -type d'
+  prints '' on n3 "find $2 -name 'set-aside-*'"
+  as_root n3 'create table lab.in_the_old_log (id int primary key)'
   drop_in n3 slow "ExecStartPre=/bin/sh -c 'until test -e /srv/go; do sleep 1; done'"
   {
     eventually 180 prints 2 wsrep n1 cluster_size
@@ -2094,7 +2095,17 @@ case_slow_restart_of_a_member_with_binary_logs() {
   } &
   belay 0 restart-node n3 --yes
   says 'has deleted binary logs during its start'
-  on n3 'ls /srv/logs/set-aside-*/bin.000001'
+  on n3 "grep -l in_the_old_log $2/set-aside-*"
+}
+
+case_slow_restart_of_a_member_with_binary_logs() {
+  start 0
+  restart_slowly log_bin=/srv/logs/bin /srv/logs
+}
+
+case_slow_restart_with_binary_logs_in_the_data_directory() {
+  start 0
+  restart_slowly log_bin /var/lib/mysql
 }
 
 case_full_copy_that_would_delete_logs_in_the_data_directory() {
