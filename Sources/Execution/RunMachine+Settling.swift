@@ -13,7 +13,9 @@ extension RunMachine {
   mutating func settle(_ task: TaskKey, _ ruling: Ruling, _ reason: String) throws(IllegalEvent) {
     try require(mayBeRuled(task), "an operator cannot settle the outcome of \(task) now")
     switch ruling {
-    case .done: tasks[task] = .done
+    case .done:
+      tasks[task] = .done
+      vouchedFor.insert(task)
     case .failed: tasks[task] = .failed(reason: reason, mayHaveActed: true)
     case .never where phase == .forward:
       tasks[task] = .pending

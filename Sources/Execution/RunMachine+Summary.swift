@@ -42,6 +42,11 @@ extension RunMachine {
       var happened =
         actCount == "0 acts"
         ? "every check passed; nothing was changed" : "\(actCount), every verification passed"
+      if !vouchedFor.isEmpty {
+        happened +=
+          "; settled as done by an operator, and not checked: "
+          + vouchedFor.sorted().map(plan.name).joined(separator: ", ")
+      }
       if !tolerated.isEmpty {
         happened += "; tolerated: " + tolerated.map { "\($0.task): \($0.reason)" }.joined(separator: "; ")
       }

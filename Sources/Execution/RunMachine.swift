@@ -81,6 +81,8 @@ package struct RunMachine: Sendable {
   var ineffective: Set<TaskKey> = []
   /// The reason of each act that has said `not needed`.
   var withoutWork: [TaskKey: String] = [:]
+  /// The acts that count as done only because an operator says so.
+  var vouchedFor: Set<TaskKey> = []
   var seen = Sightings()
   var downtimes = DowntimeState()
   /// The turns that an operator left out, and why.
@@ -189,6 +191,7 @@ package struct RunMachine: Sendable {
       try move(task, from: .pending, to: .running)
       sentTo[task] = node
       elsewhere[task] = nil
+      vouchedFor.remove(task)
       attempts[task, default: 0] += 1
       if isAct { hasActed = true }
     case .finished(let task, let outcome, let output):

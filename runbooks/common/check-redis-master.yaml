@@ -35,11 +35,7 @@ steps:
     at: ${node}
     each: { next: "${to}" }
     run: |
-      seconds() {                           # PLACE. INFO tells the time since Redis 6.2
-        said=$(at "$1" info server) && said=$(field server_time_usec "$said") || exit
-        if [ -n "$said" ]; then echo "$${said%??????}"; else said=$(at "$1" time) && echo "$said" | head -n 1; fi
-      }
-      its=$(seconds ${next.address}:${next.port}) && own=$(seconds ${node.address}:${node.port}) || exit
+      its=$(server_time ${next.address}:${next.port}) && own=$(server_time ${node.address}:${node.port}) || exit
       echo $(($(echo "$its" | tr -dc 0-9) - $(echo "$own" | tr -dc 0-9)))
     expect: tonumber <= 2
     otherwise: '"The clock of \($each.name) is \(.) s ahead. As the master, it would delete keys before their time. Correct the clocks"'

@@ -58,6 +58,10 @@ number() {                  # NAME INFO, for arithmetic. A client that poses as 
   case $${found#-} in '' | *[!0-9]*) fail "belay expected one number as $1 in INFO, and got another text. See CLIENT LIST TYPE replica" ;; esac
   echo "$found"
 }
+server_time() (             # PLACE, in seconds. INFO tells it since Redis 6.2
+  said=$(at "$1" info server) && said=$(field server_time_usec "$said") || exit
+  if [ -n "$said" ]; then echo "$${said%??????}"; else said=$(at "$1" time) && echo "$said" | head -n 1; fi
+)
 caught_up() (               # SECONDS REPLICA…: they have all that this master has now
   end=$(($(date +%s%3N) + $1 * 1000)); shift
   own=$(redis info replication) || exit

@@ -22,6 +22,6 @@ steps:
     diagnose: If so, no client could use HTTP before either
     when: ($steps.purpose.file // "") != ""
     at: healthy
-    run: page ${here.client_url}/v3/cluster/member/list --data '{}' >/dev/null 2>&1; echo $?
-    expect: . == "22" or $inputs.effect != "add-learner" and $here.name != $inputs.node.name    # 22: etcd answers with an error
+    run: serves_http
+    expect: . == "no" or $inputs.effect != "add-learner" and $here.name != $inputs.node.name
     otherwise: '"\($steps.purpose.file) on \($inputs.node.name) lacks the key usage clientAuth, or its authority is not in ETCD_TRUSTED_CA_FILE, so clients that use HTTP, such as Patroni, would fail there. Correct that first"'

@@ -31,9 +31,13 @@ steps:
       [ -n "$wanted" ] || fail ${peer.name} "does not tell its quota"
       [ "$own" -lt 0 ] || { [ "$wanted" -ge 0 ] && [ "$own" -ge "$wanted" ]; } ||
         fail "with a smaller quota than the members have, it could block all writes. Set ETCD_QUOTA_BACKEND_BYTES=$wanted in" ${here.env_file}
-      is_open() { (ETCDCTL_CERT=; metrics "$1") >/dev/null 2>&1; }
+      is_open() {                           # URL. No answer is no refusal
+        said=$(ETCDCTL_CERT=; metrics "$1" 2>&1)
+        case $? in 0) ;; 16 | 22 | 35 | 52 | 55 | 56) false ;; *) fail "belay could not check whether $1 takes clients without a certificate: $said" ;; esac
+      }
       [ -z "$ETCDCTL_CERT" ] || is_open ${peer.client_url} ||
-        { [ -n "$(path_of trusted.ca.file "$(printf '%s\n' "$all" | sed -E 's/peer.trusted//Ig')")" ] && ! is_open ${node.client_url}; } ||
+        { [ -n "$(path_of trusted.ca.file "$(printf '%s\n' "$all" | sed -E 's/peer.trusted//Ig')")" ] &&
+          { ! systemctl is-active --quiet etcd || ! is_open ${node.client_url}; }; } ||
         fail "it would accept clients without a certificate. Set ETCD_TRUSTED_CA_FILE and ETCD_CLIENT_CERT_AUTH in" ${here.env_file}
 
   read:                                     # without those of one node, and common defaults. The last value wins

@@ -41,8 +41,8 @@ steps:
   gateway:
     diagnose: Read which members serve the HTTP API
     at: members
-    run: page ${here.client_url}/v3/cluster/member/list --data '{}' >/dev/null 2>&1; echo $?
-    out: { serves: . == "0" }
+    run: serves_http
+    out: { serves: . == "yes" }
 
   purposes:                                 # a follower only answers its leader, so a restart does not show this
     diagnose: Each certificate serves for both ends of a connection between members
@@ -119,6 +119,7 @@ rolling:                                    # open connections keep the old cert
       verify: It still serves the HTTP API
       when: $steps.gateway.nodes | any(.node == $member.name and .serves)
       run: |
-        page ${member.client_url}/v3/cluster/member/list --data '{}' >/dev/null 2>&1 ||
+        serves=$(serves_http) || exit
+        [ "$serves" = yes ] ||
           fail "clients that use HTTP, such as Patroni, fail there now. ETCD_TRUSTED_CA_FILE needs the authority of the new certificate"
       within: 20s

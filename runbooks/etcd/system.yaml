@@ -153,7 +153,14 @@ before_run: |
         fail "the disk of $place has less than 80 MB free, or no inodes, so etcd there may exit at any time. Make room, or replace that node"
     done
   }
-  lacks_next_log() { [ -n "$(find -H "$1" -maxdepth 1 -name '*.tmp' -size 0 ! -newermt '2 seconds ago' 2>/dev/null)" ]; }   # DIRECTORY. etcd tries only once
+  lacks_next_log() {          # DIRECTORY. etcd tries only once
+    empty=$(find -H "$1" -maxdepth 1 -ignore_readdir_race -name '*.tmp' -size 0 ! -newermt '2 seconds ago') || exit
+    [ -n "$empty" ]
+  }
+  serves_http() {             # prints yes, or no if etcd answers with an error
+    said=$(page ${here.client_url}/v3/cluster/member/list --data '{}' 2>&1)
+    case $? in 0) echo yes ;; 22) echo no ;; *) fail "belay could not check whether it serves the HTTP API: $said" ;; esac
+  }
   check_own_room() {          # of a running member. Its settings may have changed since its start
     places=$(find_log 2>/dev/null && echo "$log $data/member/snap")
     set -- ${here.data_dir}/member/wal ${here.data_dir}/member/snap $places

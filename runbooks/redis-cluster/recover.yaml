@@ -186,7 +186,13 @@ steps:
     # belay: allow text-may-run because the functions get no value
     run: |
       can_save_list || exit
-      case ,${steps.newest.masters}, in *,${here.name},*) ! is_replica || can_save ;; esac
+      case ,${steps.newest.masters}, in *,${here.name},*) is_replica || exit 0 ;; *) exit 0 ;; esac
+      can_save && info=$(redis info persistence) && next=$(setting ${here.config_file} appendonly) || exit
+      case $(field aof_enabled "$info"),$next in 1,yes | 0,no | 0,) ;;
+        *) fail "it runs with another appendonly than its file has. As the master, its crash would bring back old keys on all nodes. Run CONFIG REWRITE there" ;;
+      esac
+
+  clocks: { use: common/check-redis-clocks, with: { left: "${left}" } }
 
   covered:
     diagnose: Every slot has a copy, or you gave up its keys with `--set empty_slots=NUMBER`

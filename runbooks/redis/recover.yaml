@@ -165,6 +165,8 @@ steps:
     expect: '[$steps.copies.nodes[] | select(.too_small and (.master | not) and .node == $steps.newest.name)] == []'
     otherwise: '"Raise maxmemory on \([$steps.copies.nodes[] | select(.too_small) | .node] | join(", ")). As a master, it would drop keys or refuse writes"'
 
+  clocks: { use: common/check-redis-clocks, with: { left: "${left}" } }
+
   files:
     diagnose: The new master can save its data, and each server would start again
     at: ${left}

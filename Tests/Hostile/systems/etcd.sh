@@ -2246,6 +2246,7 @@ case_one_of_two_lost_machines_is_settled() {
   says 'settled aside@n2'
   fault n3 start-host
   belay 0 resume last
+  says 'settled as done by an operator, and not checked: aside@n2'
   on n3 '! systemctl is-enabled etcd && [ ! -e /var/lib/etcd/default/member ]'
 }
 
@@ -2653,4 +2654,20 @@ case_certificate_with_its_key_or_from_an_authority_that_only_clients_know() {
   on n3 'sed -i /PEER_TRUSTED/s,old-,, /etc/default/etcd'
   belay 4 restart-node n3 --yes
   says 'its authority is not in ETCD_TRUSTED_CA_FILE'
+}
+
+case_http_api_and_log_files_that_belay_cannot_check() {
+  start 0
+  local node
+  mkdir certs
+  for node in n1 n2 n3; do
+    openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=server -addext "subjectAltName=IP:$(address $node),IP:127.0.0.1" -keyout certs/$node.key -out certs/$node.crt
+  done
+  breaks() { on n2 "printf '%s\\n' '#!/bin/sh' 'case \$* in *$2*) echo broken >&2; exit 28 ;; esac' 'exec /usr/bin/$1 \"\$@\"' > /usr/local/bin/$1 && chmod +x /usr/local/bin/$1"; }
+  breaks curl member/list
+  belay 4 plan etcd/rotate-certs --set "certs=$PWD/certs" --set new_authority=true
+  says 'could not check whether it serves the HTTP API'
+  breaks find newermt
+  belay 4 plan restart-node n3
+  says broken
 }

@@ -1944,3 +1944,24 @@ case_plan_of_a_reshard_with_long_names() {
   belay 0 plan reshard n1 n2 --set slots=1
   prints 30000 redis n1 dbsize
 }
+
+case_recover_with_a_wrong_clock_and_an_unsaved_log() {
+  start 0
+  local node
+  drop_in n4 clock "Environment=LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1):libc.so.6 FAKETIME=+10m FAKETIME_DONT_FAKE_MONOTONIC=1"
+  on n4 'systemctl restart redis-server'
+  eventually 90 "$program" status
+  write_data
+  redis n1 set '{b}session' 1 ex 500
+  eventually 10 prints 2 redis n4 dbsize
+  on n5 'echo appendonly no >> /etc/redis/redis.conf'
+  redis n5 config set appendonly yes
+  for node in n1 n2; do fault $node stop-host; done
+  words=(recover 'n3,n4,n5,n6' 'n1,n2' --confirm 'go on without n1,n2 and lose what only they have' --yes)
+  belay 4 "${words[@]}"
+  says 'another appendonly than its file has'
+  on n5 'echo appendonly yes >> /etc/redis/redis.conf'
+  belay 4 "${words[@]}"
+  says 'would delete keys before their time'
+  prints 2 redis n4 dbsize
+}
