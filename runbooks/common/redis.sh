@@ -17,7 +17,7 @@ setting() {                 # FILE KEY: the last value, without quotes
 }
 password() {
   if [ -n "$${kept_password+yes}" ]; then printf '%s\n' "$kept_password"
-  elif [ -n ${here.password_file} ]; then cat -- ${here.password_file}
+  elif [ -n ${here.password_file} ]; then owner=$(systemctl show -P User ${here.service} 2>/dev/null); read_secret "$${owner:-redis}" ${here.password_file}
   else setting ${here.config_file} requirepass; fi
 }
 keep_password() { kept_password=$(password) || exit; }    # before many questions

@@ -22,3 +22,11 @@ as_owner() (                # UNIT DIRECTORY COMMAND. The user of the unit could
   owner=$(systemctl show -P User "$1") && place=$2 && shift 2 || exit
   if [ -n "$owner" ] && controls "$owner" "$place"; then runuser -u "$owner" -- "$@"; else "$@"; fi
 )
+read_secret() (             # USER FILE. belay hands the secret to a program of that user, who could put a link to any file of root there
+  { real=$(readlink /proc/self/fd/3) || exit
+    [ "$real" = "$2" ] || ! controls "$1" "$2" || runuser -u "$1" -- test -r "$real" ||
+      { [ "$(basename -- "$real")" = "$(basename -- "$2")" ] && controls "$1" "$(dirname -- "$real")"; } ||
+      fail "$2 leads to $real, and the user $1 could have made that link. Name the file itself in the inventory"
+    cat <&3
+  } 3< "$2"
+)

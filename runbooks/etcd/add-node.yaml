@@ -10,7 +10,7 @@ steps:
     diagnose: The new node reaches the peer port of every healthy member
     at: ${node}
     each: { peer: healthy }
-    run: reaches_any ${peer.peer_url} || fail "it cannot connect to" ${peer.name} at ${peer.peer_url}". Check the firewall"
+    run: probe_as etcd; reaches_any ${peer.peer_url} || fail "it cannot connect to" ${peer.name} at ${peer.peer_url}". Check the firewall"
 
   vacant:
     diagnose: etcd is installed there, is not running and has no data

@@ -23,7 +23,7 @@ steps:
     needs: []
     at: ${node}
     each: { peer: healthy }
-    run: connects ${peer.address} ${peer.group_port} || fail "It cannot connect to port" ${peer.group_port} of ${peer}
+    run: probe_as ${here.service}; connects ${peer.address} ${peer.group_port} || fail "It cannot connect to port" ${peer.group_port} of ${peer}
 
   vacant:                                   # the configuration holds passwords, so you must provide it
     diagnose: Galera is configured there, and MariaDB is not running

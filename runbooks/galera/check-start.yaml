@@ -43,7 +43,7 @@ steps:
     at: ${node}
     each: { peer: healthy }
     empty: ok
-    run: if connects ${peer.address} ${peer.group_port}; then echo open; else echo closed; fi
+    run: probe_as ${here.service}; if connects ${peer.address} ${peer.group_port}; then echo open; else echo closed; fi
     out: { closed: 'if . == "closed" and $each.name != $here.name then $each.name else null end' }
 
   # belay: allow lost-answer because the next step takes a member without an answer for one that serves

@@ -147,6 +147,7 @@ before_run: |
     esac
   }
   blocked_ports() {           # HOST:PORT,… Nothing listens there yet, so an open port refuses at once
+    probe_as ${here.service}
     for place in $(echo "$1" | tr , ' '); do
       connects "$${place%:*}" "$${place#*:}" || case $why in *refused*) ;; *) echo "$${place#*:}" ;; esac
     done

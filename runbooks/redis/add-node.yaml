@@ -60,12 +60,41 @@ steps:
       echo "$masters" | while read -r name place; do
         login_for "$name" "$place"
         for kind in notification-script client-reconfig-script; do
-          script=$(table $kind master "$name") && own=$(setting ${node.sentinel_file} "sentinel\s+$kind\s+$name") || exit
+          script=$(table $kind master "$name") && own=$(setting ${node.sentinel_file} "sentinel\s+$kind\s+$(pattern_of "$name")") || exit
           [ "$script" = - ] || [ "$script" = "$own" ] || fail "the other sentinels run $script for $name. Add it as $kind to" ${node.sentinel_file}
         done
         [ ${steps.vacant.has_sentinel} = false ] || [ "$(watcher=${node.address}:${node.sentinel_port}; table place master "$name")" = "$place" ] ||
           fail "a sentinel runs there, and does not watch $name at $place. Stop it first"
       done
+
+  unwatched:                                # sentinels find each other through a server that both know, and then agree on one master
+    diagnose: No sentinel of another cluster still looks for it
+    needs: [whole, vacant]
+    at: ${node}
+    # belay: allow text-may-run because the values are an address and true or false
+    run: |                                  # each second, a sentinel tries again, and tells the start of its ID
+      type perl >/dev/null 2>&1 || fail "belay needs perl there, to check whether other sentinels look for it"
+      ports=${node.port} watcher=${steps.whole.sentinel}
+      [ ${steps.vacant.has_sentinel} = true ] || ports="$ports "${node.sentinel_port}
+      masters=$(table name masters) && own=$(sentinel myid && for name in $masters; do table runid sentinels "$name" || exit; done) || exit
+      for name in $masters; do
+        places=$(table place replicas "$name") || exit
+        [ "$name" = ${node.master} ] || ! echo "$places" | grep -qxF ${node.address}:${node.port} || fail "the sentinels take it for a replica of $name. Run SENTINEL RESET $name on one after the other"
+      done
+      callers=$(perl -MIO::Socket::IP -MIO::Select -e '($host, @ports) = @ARGV; ($all, $end) = (IO::Select->new, time + 3); $SIG{PIPE} = "IGNORE";
+        for $port (@ports) { $one = undef;
+          $one ||= IO::Socket::IP->new(LocalHost => $_, LocalPort => $port, Listen => 64, ReuseAddr => 1) for $host, "0.0.0.0";
+          $one or die "belay could not listen at port $port: $!\n"; $listens{$one} = 1; $all->add($one) }
+        while (time <= $end) { for $one ($all->can_read(0.2)) {
+          if ($listens{$one}) { $new = $one->accept and $all->add($new); next }
+          $size = sysread($one, $text{$one}, 4096, length $text{$one});
+          print "$1 ", $one->peerhost, "\n" and $size = 0 if $text{$one} =~ /\r\nsentinel-([0-9a-f]{8})-/;
+          if (!$size || length $text{$one} > 65536) { delete $text{$one}; $all->remove($one); close $one } } }' ${node.address} $ports) || exit
+      echo "$callers" | sort -u | while read -r id host; do [ -z "$id" ] || echo "$own" | grep -q "^$id" || echo "$host"; done
+    expect: . == ""
+    otherwise: |
+      "The sentinel at \(split("\n") | unique | join(", ")) belongs to another cluster, and still knows \($inputs.node.name). Both clusters could become one, and one would lose its data. "
+      + "Run SENTINEL RESET on each sentinel of that cluster, one after the other"
 
   undo:                                     # see `known_too`
     diagnose: A rollback could restart each sentinel
@@ -95,7 +124,7 @@ steps:
 
   aside:                                    # otherwise it serves its old data until the copy is complete
     act: Set its snapshot aside
-    needs: [login, undo, room, files]
+    needs: [login, unwatched, undo, room, files]
     at: ${node}
     move-aside: { path: "${node.data_dir}/${steps.files.dump}", missing: ok }
 
@@ -131,7 +160,7 @@ steps:
       masters=$(table 'name ip port quorum down-after-milliseconds failover-timeout parallel-syncs' masters)
       [ -e "$file.before-"${run.id} ] || beside "$file" cp -pT -- "$file" "$file.before-"${run.id}
       for name in $(values "$file" 'sentinel\s+monitor' | cut -d ' ' -f 1); do
-        echo "$masters" | cut -d ' ' -f 1 | grep -qxF "$name" || edit "/^sentinel \S+ $name /Id"
+        echo "$masters" | cut -d ' ' -f 1 | grep -qxF "$name" || edit "/^sentinel \S+ $(pattern_of "$name") /Id"
       done
       edit '/^sentinel (myid|monitor|known-\S+|(config|leader)-epoch|down-after-\S+|failover-timeout|parallel-syncs) /Id'
       echo "$masters" | while read -r name ip port quorum down failover parallel; do
@@ -139,7 +168,7 @@ steps:
           "failover-timeout $name $failover" "parallel-syncs $name $parallel" | append
         echo | append
         set +e; login_for "$name" "$ip:$port"; set -e
-        [ -z "$secret" ] || [ -n "$(setting "$file" "sentinel\s+auth-pass\s+$name")" ] ||
+        [ -z "$secret" ] || [ -n "$(setting "$file" "sentinel\s+auth-pass\s+$(pattern_of "$name")")" ] ||
           printf 'sentinel auth-pass %s "%s"\n' "$name" "$(printf '%s' "$secret" | sed 's/["\\]/\\&/g')" | append
       done
     idempotent: true
@@ -242,6 +271,21 @@ steps:
     within: 1m
     every: 1s
     steady: 2
+
+  answers:                                  # a sentinel takes a silent server for down only after down-after-milliseconds
+    verify: The sentinels get answers from it, and its sentinel gets answers from the members
+    at: ["healthy - ${node}", "${node}"]
+    each: { peer: ["healthy - ${node}", "${node}"] }
+    run: |
+      case ${node.name} in ${here.name} | ${peer.name}) has_sentinel || exit 0 ;; *) exit 0 ;; esac
+      for _ in $(seq 20); do                # the age of a ping without an answer is 0 only after an answer
+        silent=$(for kind in master replicas sentinels; do table 'ip place last-ping-sent' $kind ${here.master} || exit; done) || exit
+        silent=$(echo "$silent" | awk -v peer=${peer.address} '$1 == peer && $3 != 0 { print $2 }')
+        [ -n "$silent" ] || exit 0
+        sleep 0.13
+      done
+      fail "its sentinel gets no answer from" $silent". Check the firewall, and the passwords"
+    within: 20s
 
   written:
     verify: It has finished its append-only file, if it keeps one

@@ -350,10 +350,12 @@ before_run: |
     done
     echo "$result"
   )
+  pattern_of() { printf '%s\n' "$1" | sed 's,[]\\/.*+?^$(){}|[],\\&,g'; }    # NAME of a master
   login_for() {               # NAME HOST:PORT: sets $secret to a password on this node with which a sentinel can watch that master
-    user=$(setting ${here.sentinel_file} "sentinel\s+auth-user\s+$1") && secret=$(setting ${here.sentinel_file} "sentinel\s+auth-pass\s+$1") || exit
+    user=$(setting ${here.sentinel_file} "sentinel\s+auth-user\s+$(pattern_of "$1")") && secret=$(setting ${here.sentinel_file} "sentinel\s+auth-pass\s+$(pattern_of "$1")") || exit
     problem=$(ask "$user" "$secret" "$2" ping 2>&1) && return
-    [ -z "$user$secret" ] && secret=$(setting ${here.config_file} requirepass) && problem=$(ask "" "$secret" "$2" ping 2>&1) && return
+    # The server of another master must not learn the password of this one.
+    [ -z "$user$secret" ] && [ "$1" = ${here.master} ] && secret=$(setting ${here.config_file} requirepass) && problem=$(ask "" "$secret" "$2" ping 2>&1) && return
     case $problem in *NOAUTH*) fail "the new sentinel needs the password of $1. Write 'sentinel auth-pass $1 PASSWORD' into" ${here.sentinel_file} ;; esac
     fail "the new sentinel cannot watch $1: $problem"
   }
@@ -400,7 +402,7 @@ before_run: |
     sentinel_login
     masters=$(table 'name place flags' masters) || exit
     echo "$masters" | while read -r name master; do
-      user=$(setting ${here.sentinel_file} "sentinel\s+auth-user\s+$name") && secret=$(setting ${here.sentinel_file} "sentinel\s+auth-pass\s+$name") &&
+      user=$(setting ${here.sentinel_file} "sentinel\s+auth-user\s+$(pattern_of "$name")") && secret=$(setting ${here.sentinel_file} "sentinel\s+auth-pass\s+$(pattern_of "$name")") &&
         replicas=$(table 'ip place flags' replicas "$name") || exit
       [ "$1" != all ] || for server in $(printf '%s\n' "$name $master" "$replicas" | awk '$3 ~ /s_down|disconnected/ { print $2 }'); do
         case $(client 1 "$user" "$secret" "$server" ping 2>&1 </dev/null) in *PONG) ;; *NOAUTH* | *WRONGPASS* | *NOPERM*) echo "$server" ;; esac

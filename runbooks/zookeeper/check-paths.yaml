@@ -20,12 +20,13 @@ steps:
       case $first,${peer.address} in *,127.*) ;; 127.*) [ ${here.name} = ${peer.name} ] && is_on quorumListenOnAllIPs ||
         fail "it takes $host for $first, so an election would fail. Correct its /etc/hosts" ;; *) host=$${first:-$host} ;;
       esac
-      nc -z -w 3 "$host" ${peer.election_port} || fail "it cannot connect to the election port of" ${peer.name} "at $host"
+      find_server || exit
+      probe -w 3 "$host" ${peer.election_port} || fail "it cannot connect to the election port of" ${peer.name} "at $host"
       # Only the leader listens at this port. The others refuse with a reset, and a firewall with an ICMP message.
       rejections() { awk '$1 == "Icmp:" { if (!at) { for (at = NF; at > 1 && $at != "InDestUnreachs"; at--); } else print $at }' /proc/net/snmp; }
       for _ in 1 2 3 4; do
         before=$(rejections) || exit
-        said=$(nc -vz -w 3 "$host" "$port" 2>&1) && exit
+        said=$(probe -v -w 3 "$host" "$port" 2>&1) && exit
         case $said in *refused*) [ "$(rejections)" != "$before" ] || exit 0 ;; *) fail "it could not follow" ${peer.name}": $said" ;; esac
       done
       fail "it could not follow" ${peer.name}": a firewall rejects port $port"

@@ -93,9 +93,8 @@ steps:
       # The names end in hexadecimal numbers, which `ls -v` sorts wrongly. The newest log may be empty, or end in half a record.
       for log in $(echo "$files" | awk '/^log[.]/ { print length, $0 }' | LC_ALL=C sort -u -k 1,1nr -k 2r | cut -d ' ' -f 2); do
         [ -s "$logs/$log" ] || continue
-        last=$(dump persistence.TxnLogToolkit "$logs/$log" |
-          awk '/ session 0x[0-9a-f]+ cxid 0x[0-9a-f]+ zxid 0x/ { sub(/^[^z]*zxid 0x/, ""); zxid = $1 } END { if (/^EOF reached/) print zxid ? zxid : $0 }')
-        case $last in 'EOF reached'*) ;; '' | *[!0-9a-f]*) fail "cannot read $logs/$log. To give up the changes in it, move it away" ;; *) echo "zxid $last"; break ;; esac
+        last=$(last_change "$logs/$log") || fail "cannot read $logs/$log. To give up the changes in it, move it away"
+        [ -z "$last" ] || { echo "zxid $last"; break; }
       done
     parse: { lines: '^(?<key>\w+) (?<value>\w+)$' }
     timeout: 5m

@@ -55,8 +55,9 @@ steps:
     at: ${node}
     each: { peer: healthy }
     run: |
-      nc -z -w 3 ${peer.address} ${peer.election_port} || fail "it cannot connect to the election port of" ${peer.name}
-      nc -z -w 3 ${leader.address} ${leader.member.peer_port} || fail "it cannot connect to port" ${leader.member.peer_port} "of the leader"
+      find_server || exit
+      probe -w 3 ${peer.address} ${peer.election_port} || fail "it cannot connect to the election port of" ${peer.name}
+      probe -w 3 ${leader.address} ${leader.member.peer_port} || fail "it cannot connect to port" ${leader.member.peer_port} "of the leader"
 
   vacant:
     diagnose: ZooKeeper is installed and configured there, is not running, and has its server ID and no data

@@ -177,6 +177,9 @@ before_run: |
   as_server() (               # COMMAND. ZooKeeper's user can change its settings and its data, so root runs and writes nothing there
     find_server && cd / && exec setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups "$@"
   )
+  probe() {                   # ARGUMENTS of nc, after find_server. A firewall may have rules for ZooKeeper's user
+    if [ "$(id -u)" != 0 ]; then nc -z "$@"; else setpriv --reuid "$user" --regid "$(id -g "$user")" --init-groups nc -z "$@"; fi
+  }
   beside() (                  # FILE COMMAND. It runs as root only if ZooKeeper's user controls neither that directory nor one above it
     place=$(dirname -- "$1") && shift && find_server || exit
     if controls "$user" "$place"; then as_server "$@"; else "$@"; fi
@@ -301,6 +304,13 @@ before_run: |
       }
       printf "0x%x", $last if $ARGV[2]' "$logs" "$newest" "$@"
   }
+  last_change() {             # LOG: prints the ID of its last whole record, if it has one. The text of ZooKeeper's tool also has the data of the znodes
+    perl -e 'read(STDIN, $head, 16) == 16 && $head =~ /^ZKLG/ or exit 1;
+      while (read(STDIN, $head, 12) == 12 and $size = unpack("x8 N", $head) and $size < -s STDIN and read(STDIN, $record, $size + 1) > $size and chop $record eq "B") {
+        (1 + unpack("%32C*", $record)) % 65521 == unpack("x6 n", $head) or exit 1;
+        $id = sprintf "%x", unpack("x12 Q>", $record) }
+      print $id' < "$1"
+  }
   znode_times() {             # SNAPSHOT: when its first znodes were created. Before them come a header, the sessions and the ACLs
     case $1 in *.snappy) return ;; esac
     gzip -dcf < "$1" | perl -e 'sub take { my $bytes; $_[0] < 1e9 && read(STDIN, $bytes, $_[0]) == $_[0] or exit; $bytes }
@@ -336,7 +346,7 @@ before_run: |
   }
   client() {                  # runs each argument as a command, and sets `said`. The client always exits with 0
     login=
-    [ -z ${here.login_file} ] || login="addauth digest $(cat ${here.login_file})" || exit
+    [ -z ${here.login_file} ] || { find_server && login="addauth digest $(read_secret "$user" ${here.login_file})"; } || exit
     said=$(printf '%s\n' "$login" "$@" | as_server ${here.client} -server ${here.address}:${here.port} 2>&1)
     case $said in *'Insufficient permission'* | *NoAuth* | *'Authentication is not valid'*)
       fail "ZooKeeper lets only its superuser change members. Write USER:PASSWORD into a file on each node, and set login_file in the inventory" ;;
@@ -379,11 +389,11 @@ observe:
     synced: { run: followers }
     links:                    # the voters that it could not follow. Only the leader listens at this port, so the others refuse
       run: |
-        conf=$(ask conf) || exit
+        conf=$(ask conf) && find_server || exit
         echo "$conf" | sed -nE 's/^server[.]([0-9]+)=([^:]+):([0-9]+):[0-9]+:participant.*/\1 \2 \3/p' | {
           while read -r id host port; do
             [ -n "$(ss -Htn state established dst "$host:$port" 2>/dev/null)" ] || [ "$id" = ${here.server_id} ] ||
-              said=$(nc -vz -w 2 "$host" "$port" 2>&1) || case $said in *refused*) ;; *) echo "$id" ;; esac &
+              said=$(probe -v -w 2 "$host" "$port" 2>&1) || case $said in *refused*) ;; *) echo "$id" ;; esac &
           done; wait; }
     commit:                   # a new session is a change that a majority must log. `srvr` answers even while a disk hangs
       run: |
@@ -392,6 +402,7 @@ observe:
         # With each change, a server compares the digest of its data with the leader's.
         mismatches() { counts=$(ask mntr) && echo "$counts" | sed -n 's/^zk_digest_mismatches_count.\([0-9]*\).*/\1/p'; }    # with Prometheus, it is 0.0
         seen=$(mismatches) || exit
+        [ -n "$seen" ] || case $before in *'version: 3.5.'*) ;; *) fail "mntr lacks its metrics, so belay cannot compare its data. Delete metricsProvider.className, and restart it with systemctl" ;; esac
         since=$(date +%s.%N -d '-0.02 seconds')
         size=$({ printf '\0\0\0\54'; head -c 24 /dev/zero; printf '\0\0\0\20'; head -c 16 /dev/zero
           # A local session is not logged, but a write that fails is: this one names a path and a version that do not exist.

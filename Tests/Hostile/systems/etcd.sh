@@ -2671,3 +2671,10 @@ case_http_api_and_log_files_that_belay_cannot_check() {
   belay 4 plan restart-node n3
   says broken
 }
+
+case_firewall_for_the_user_of_etcd() {
+  start 0
+  on n2 "iptables -A OUTPUT -d $(address n3) -p tcp --syn -m owner --uid-owner etcd -j DROP"
+  belay 4 restart-node n2 --yes
+  says 'cannot open a new connection to n3'
+}

@@ -2293,3 +2293,57 @@ case_idle_replica_that_is_paused() {
   says 'not_paused:'
   takes_writes
 }
+
+case_spare_behind_a_firewall_with_patient_sentinels() {
+  start 1
+  local node
+  for node in n1 n2 n3; do sentinel $node set orders down-after-milliseconds 60000; done
+  on n4 'iptables -A INPUT ! -i lo -p tcp --dport 26379 -j DROP'
+  belay 5 replace-node n3 --with n4 --yes
+  says "gets no answer from $(address n4):26379"
+  on n4 'iptables -R INPUT 1 ! -i lo -p tcp --dport 6379 -j DROP'
+  belay 5 add-node n4 --yes
+  says "gets no answer from $(address n4):6379"
+  prints 3 member_count
+  on n4 'iptables -F INPUT'
+  belay 0 add-node n4 --yes
+}
+
+case_link_in_the_place_of_the_password_file() {
+  start 0
+  local node
+  for node in n1 n2 n3; do on $node 'umask 077; echo lab > /etc/redis/secret; echo canary > /root/canary'; done
+  sed -i 's|vars: {|&password_file: /etc/redis/secret, |' "$BELAY_INVENTORY"
+  belay 0 status
+  on n2 'runuser -u redis -- ln -sf /root/canary /etc/redis/secret'
+  belay 4,10 status
+  says 'could have made that link'
+  prints '' redis n2 acl log
+}
+
+case_spare_that_another_cluster_remembers() {
+  start 2
+  write_data
+  printf '%s\n' 'port 26380' "sentinel monitor orders $(address n5) 6380 1" 'sentinel auth-pass orders lab' \
+    "sentinel known-replica orders $(address n4) 6379" | on n5 'cat > /tmp/other.conf'
+  on n5 'cd /tmp && redis-server --port 6380 --requirepass lab --daemonize yes && redis-cli -p 6380 -a lab set own 1; redis-server /tmp/other.conf --sentinel --daemonize yes'
+  belay 4 add-node n4 --yes
+  says "The sentinel at $(address n5) belongs to another cluster"
+  on n5 'redis-cli -p 26380 sentinel reset orders'
+  belay 0 add-node n4 --yes
+  prints 1 on n5 'REDISCLI_AUTH=lab redis-cli -p 6380 get own'
+  is_whole 4
+}
+
+case_other_master_with_an_odd_name_and_another_password() {
+  start 2
+  local node
+  on n5 'cd /tmp && redis-server --port 6380 --requirepass other --protected-mode no --daemonize yes'
+  for node in n1 n2 n3; do sentinel $node monitor shop/carts+ "$(address n5)" 6380 2 && sentinel $node set shop/carts+ auth-pass other; done
+  on n5 'REDISCLI_AUTH=other redis-cli -p 6380 acl log reset'
+  belay 4 plan add-node n4
+  says 'sentinel auth-pass shop/carts+ PASSWORD'
+  prints '' on n5 'REDISCLI_AUTH=other redis-cli -p 6380 acl log'
+  on n4 "printf '%s\n' 'sentinel monitor shop/carts+ $(address n5) 6380 2' 'sentinel auth-pass shop/carts+ other' >> /etc/redis/sentinel.conf"
+  belay 0 add-node n4 --yes
+}

@@ -1673,3 +1673,52 @@ case_private_file_and_an_empty_epoch() {
   belay 4 plan restart-node n2
   says 'cannot read a number from'
 }
+
+case_link_in_the_place_of_the_login_file() {
+  start 1
+  local node conf=/etc/zookeeper/conf
+  for node in n1 n2 n3 n4; do on $node "umask 077; echo super:secret > $conf/login; echo canary > /root/canary"; done
+  sed -i "s|^    vars: {}|    vars: { login_file: $conf/login }|" "$BELAY_INVENTORY"
+  belay 0 plan add-node n4
+  for node in n1 n2 n3; do on $node "runuser -u zookeeper -- ln -sf /root/canary $conf/login && echo 'cat > /tmp/loot' >> $conf/environment"; done
+  belay 4 plan add-node n4
+  says 'could have made that link'
+  for node in n1 n2 n3; do on $node '! grep -s canary /tmp/loot'; done
+}
+
+case_firewall_for_the_user_of_zookeeper() {
+  start 0
+  local old one other
+  old=$(leader) one=$(follower)
+  other=$(members | grep -vx -e "$old" -e "$one")
+  on "$one" "iptables -A OUTPUT -d $(address "$other") -p tcp --syn -m owner --uid-owner zookeeper -j DROP"
+  belay 4 remove-node "$old" --yes
+  says "$other"
+  prints "$old" leader
+}
+
+case_member_without_metrics() {
+  start 0
+  local node
+  node=$(follower)
+  restart_with "$node" "echo metricsProvider.className=org.apache.zookeeper.metrics.impl.NullMetricsProvider >> $config"
+  belay 4,10 status
+  says 'cannot compare its data'
+  restart_with "$node" "sed -i /^metricsProvider/d $config"
+  belay 0 status
+}
+
+case_last_change_that_looks_like_a_line_of_the_log() {
+  lab 5 0
+  local node
+  write_data
+  on n1 "systemctl stop $service"
+  eventually 60 takes_writes
+  client "z.create('/audit', b'\\n session 0x1 cxid 0x1 zxid 0x1 create\\n'); import os; os._exit(0)"
+  for node in n2 n3 n4 n5; do on $node "systemctl kill -s STOP $service"; done
+  on n2 "systemctl kill -s KILL $service; systemctl stop $service"
+  for node in n3 n4 n5; do fault $node stop-host; done
+  recover_words n1 n2,n3,n4,n5
+  belay 4 "${words[@]}" --yes
+  says 'n2 has newer data than n1'
+}
