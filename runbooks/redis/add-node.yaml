@@ -81,6 +81,11 @@ steps:
         places=$(table place replicas "$name") || exit
         [ "$name" = ${node.master} ] || ! echo "$places" | grep -qxF ${node.address}:${node.port} || fail "the sentinels take it for a replica of $name. Run SENTINEL RESET $name on one after the other"
       done
+      known=$(values ${node.sentinel_file} "sentinel\s+known-sentinel\s+$(pattern_of ${node.master})") || exit
+      [ ${steps.vacant.has_sentinel} = true ] || printf '%s\n' "$known" | grep -qF "$own" || printf '%s\n' "$known" | while read -r host port _; do
+        [ -z "$host" ] || connects "$host" "$port" ||
+          fail "it was in another cluster, whose sentinel at $host:$port does not answer, and may still know it. Run SENTINEL RESET on the sentinels of that cluster. Then delete the lines known-sentinel from" ${node.sentinel_file}
+      done || exit
       callers=$(perl -MIO::Socket::IP -MIO::Select -e '($host, @ports) = @ARGV; ($all, $end) = (IO::Select->new, time + 3); $SIG{PIPE} = "IGNORE";
         for $port (@ports) { $one = undef;
           $one ||= IO::Socket::IP->new(LocalHost => $_, LocalPort => $port, Listen => 64, ReuseAddr => 1) for $host, "0.0.0.0";

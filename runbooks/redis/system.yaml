@@ -79,6 +79,8 @@ before_run: |
     pairs=$(sentinel "$@") || exit
     echo "$pairs" | awk -v fields="$fields" '
       function row(  n, i, f, line) {
+        # Sentinel flags a silent server only after down-after-milliseconds, which is 30 s by default.
+        if ("last-ping-sent" in v && v["last-ping-sent"] + 0 > 3000 && v["flags"] !~ /s_down|disconnected/) v["flags"] = v["flags"] ",disconnected"
         n = split(fields, f, " "); for (i = 1; i <= n; i++) line = line (i > 1 ? " " : "") (f[i] in v ? v[f[i]] : "-")
         if ("name" in v) print line; split("", v)
       }

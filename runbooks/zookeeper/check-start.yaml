@@ -30,6 +30,7 @@ steps:
       [ -n "$newest" ] || [ -z "$(find "$logs/" -name 'log.*' -size +0 2>/dev/null)" ] ||
         fail "it has logs and no snapshot, so it would not start, or lack its older data. $remedy"
       damage=$(log_damage) || exit
+      case $damage in 'by its digests'*) fail "$damage. Put the missing log back, or replace this member. If it is the last one, only its memory may have them. To give them up, override this guard" ;; esac
       [ -z "$damage" ] || fail "$damage, so it would not start, or lack some of its data. $remedy"
     timeout: 10m
     within: 3s                              # it may be writing
@@ -58,24 +59,18 @@ steps:
     parse: { lines: '^server[.](?<id>[0-9]+)' }
     expect: length * 2 > ($before | if .agreed then .voters | length else 2 end)
     otherwise: '"Its configuration lists only \(length) of the voters, so it could serve without a majority. Correct its `server` lines"'
-    out: { count: length, ids: map(.id) }
+    out: { ids: map(.id) }
 
   role:                                     # with reconfigEnabled, the leader corrects an old list
     diagnose: If the others count its vote, it would start as a voter
     expect: $before.members | all(.static != true and (.name != $inputs.node.name or (.healthy | not))) or all(.name != $inputs.node.name or .learner or (.id | IN($steps.voters.ids[])))
     otherwise: '"\($inputs.node.name) would start without a vote, but the others count on it. Correct its own `server` line"'
 
-  majority:                                 # it joins a leader only if a majority of its own list does, without itself
-    diagnose: If its list has changed, enough of the other servers in it serve
-    when: $inputs.effect != "start" and $before.agreed and ($before.members | any(.name == $inputs.node.name and .healthy and .static)) and ($steps.saved.is_new or $steps.voters.count != ($before.voters | length))
-    at: ${node}
-    run: |
-      servers=$(saved_members) || exit
-      for server in $servers; do
-        [ "$${server%=*}" = ${node.server_id} ] || printf srvr | nc -w 3 "$${server#*=}" ${node.port} || true
-      done
-    expect: ([scan("Mode. (leader|follower)")] | length) * 2 > $steps.voters.count and (test("Mode. leader") or $before.leader == $inputs.node.name)
-    otherwise: '"Its configuration lists \($steps.voters.count) voters, and too few of them serve or none leads, so it would not join again. Start the new server first, or correct its `server` lines"'
+  static:                                   # the members would disagree afterwards, so belay could neither verify nor undo the restart
+    diagnose: Without reconfigEnabled, its list is the one that the members run with
+    when: $inputs.effect != "start" and $before.agreed and ($before.members | any(.static))
+    expect: ($steps.saved.is_new | not) and ($steps.voters.ids | unique) == ([$before.voters[].id] | unique)
+    otherwise: '"The `server` lines of \($inputs.node.name) have other members or votes than the ensemble. Correct them. To change the members, set reconfigEnabled=true, and use belay rolling-restart first"'
 
   address:                                  # with reconfigEnabled, a leader gives its own list to all others
     diagnose: The others could use its list

@@ -142,6 +142,7 @@ steps:
       directories && ls "$snapshots" >/dev/null || exit
       check_snapshot "To go on with the older snapshot and the logs, move that file away"
       damage=$(log_damage) || exit
+      case $damage in 'by its digests'*) damage= ;; esac    # the guard `next_start` refuses that
       [ -z "$damage" ] || fail "$damage, so later changes would be lost. Copy the logs. To give these changes up, cut that file there, and move the later logs away"
       [ -n "$newest" ] || fail "it has logs and no snapshot, so its older data may be missing. Put a snapshot from a backup into $snapshots"
       java=$(java_properties) && buffer=$(buffer_in "$java") || exit
@@ -217,6 +218,15 @@ steps:
     steady: 2
     out:
       todo: 'if $cluster.members | any(.static) then "Before you add a node, set reconfigEnabled=true on \($inputs.keep.name), and restart it with systemctl" else "" end'
+
+  replayed:                                 # no failure, because the run must still set the data of the others aside
+    diagnose: Check whether its logs have fitted its data
+    at: ${keep}
+    run: ask mntr 2>/dev/null || echo unknown
+    out:
+      todo: |
+        if test("zk_digest_mismatches_count\\s[1-9]") then "By ZooKeeper's digests, \($here.name) lacks changes. Check its data before you delete that of the others"
+        elif . == "unknown" then "belay could not check whether \($here.name) lacks changes. See zk_digest_mismatches_count in mntr" else "" end
 
   aside:
     act: Set the data of the others aside, so that they can join again with `belay add-node`

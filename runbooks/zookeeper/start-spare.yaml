@@ -72,7 +72,7 @@ steps:
       ! would_expose || fail "ZooKeeper would write" ${node.config_file} "anew, and each user could then read the passwords in it. Run chmod o-rx on its directory"
       directories
       [ "$(cat ${node.data_dir}/myid)" = ${node.server_id} ] || fail ${node.data_dir}/myid "does not hold" ${node.server_id}
-      for data in "$snapshots" "$logs"; do [ ! -e "$data" ] || fail "there is data in $data: set it aside first"; done
+      for data in "$snapshots" "$logs"; do [ ! -e "$data" ] || [ -z "$(ls -A -- "$data" 2>&1)" ] || fail "there is data in $data: set it aside first"; done
 
   stores: { use: zookeeper/check-stores, with: { node: "${node}" } }
 
@@ -119,6 +119,14 @@ steps:
     expect: 'test("Mode: (observer|follower)")'
     otherwise: '"\($inputs.node.name) does not follow the leader yet"'
     within: ${patience}
+
+  same:
+    verify: It has the same data as the leader
+    at: ${node}
+    run: try_commit
+    expect: . == ""
+    otherwise: '"By the digests of ZooKeeper, \($here.name) has other data than the leader. They also differ if a path is not ASCII, and Java runs with another LANG or file.encoding there"'
+    within: 10s
 
   clients:                                  # a firewall may keep the members from all ports for clients
     verify: A member that reaches the client port of the others reaches its port too

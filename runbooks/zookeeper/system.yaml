@@ -52,6 +52,31 @@ before_run: |
     done
     return 1
   }
+  # Prints `differs` if it has other data than the leader. A new session is a change that a majority must log. `srvr` answers even while a disk hangs.
+  try_commit() (
+    before=$(ask srvr) || exit
+    case $before in *'Mode: leader'* | *'Mode: follower'* | *'Mode: observer'*) ;; *) exit 0 ;; esac
+    # With each change, a server compares the digest of its data with the leader's.
+    mismatches() { counts=$(ask mntr) && echo "$counts" | sed -n 's/^zk_digest_mismatches_count.\([0-9]*\).*/\1/p'; }    # with Prometheus, it is 0.0
+    seen=$(mismatches) || exit
+    [ -n "$seen" ] || case $before in *'version: 3.5.'*) ;; *) fail "mntr lacks its metrics, so belay cannot compare its data. Delete metricsProvider.className, and restart it with systemctl" ;; esac
+    since=$(date +%s.%N -d '-0.02 seconds')
+    size=$({ printf '\0\0\0\54'; head -c 24 /dev/zero; printf '\0\0\0\20'; head -c 16 /dev/zero
+      # A local session is not logged, but a write that fails is: this one names a path and a version that do not exist.
+      ! is_on localSessionsEnabled || printf '\0\0\0\44\0\0\0\1\0\0\0\5\0\0\0\20/zookeeper/belay\0\0\0\0\177\0\0\0'
+      printf '\0\0\0\10\0\0\0\2\377\377\377\365'; } |
+      nc -w 3 ${here.address} ${here.port} | wc -c)
+    now=$(mismatches) || exit
+    # A write that fails has no digest. Then each mismatch since its start counts, and so does the number of znodes.
+    if is_on localSessionsEnabled; then [ "$${now:-0}" = 0 ] && ! has_other_count || echo differs
+    else [ -z "$seen" ] || [ "$${now:-$seen}" = "$seen" ] || echo differs; fi
+    case $before in *'Mode: observer'*) exit 0 ;; esac
+    [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
+    logs=$(ask conf | sed -n 's,^dataLogDir=\(.*\)/version-2$,\1,p')    # the file may have changed since the start
+    [ -d "$logs/version-2" ] || fail "its directory $logs/version-2 is gone, so it would start without data"
+    for _ in $(seq 30); do [ -z "$(find -H "$logs/version-2" -name 'log.*' -newermt "@$since")" ] || exit 0; sleep 0.1; done
+    fail "it does not write its log in $logs. Its disk may hang, or it runs with localSessionsEnabled although its file no longer says so"
+  )
   properties() { sed -E 's/^\s*([^ \t:=#!]+)\s*[ \t:=]\s*/\1=/; s/\s*$//' ${here.config_file}; }   # Java also accepts `key: value` and `key value`
   setting() { lines=$(properties) && printf '%s\n' "$lines" | sed -n "/^$1=/ { s/^[^=]*=//; h; }; \$ { x; p; }"; }
   is_on() { value=$(setting "$1") || exit; case $value in [Tt][Rr][Uu][Ee]) ;; *) false ;; esac; }
@@ -127,7 +152,11 @@ before_run: |
   }
   is_edited() {               # since its start. Only a server with `reconfigEnabled` writes a numbered list of members, and then edits this file too
     list=$(setting dynamicConfigFile) || exit
-    is_newer_than_server ${here.config_file} && ! { printf '%s\n' "$list" | grep -qE '[.]dynamic[.][0-9a-f]+$' && is_newer_than_server "$list" m; }
+    is_newer_than_server ${here.config_file} || return
+    printf '%s\n' "$list" | grep -qE '[.]dynamic[.][0-9a-f]+$' && is_newer_than_server "$list" m || return 0
+    # The list may be a copy from another member. The server itself makes a new file, for the version that it runs with.
+    born=$(stat -Lc %W -- "$list") && began=$(date -d "$began" +%s) && conf=$(ask conf) || exit
+    [ "$born" != 0 ] && [ "$born" -lt "$began" ] || ! echo "$conf" | grep -qx "version=$${list##*.}"
   }
   java_properties() (         # those of the next start
     text=$(systemctl show -P Environment ${here.service}) && command=$(systemctl show -p ExecStart ${here.service}) && cd "$(dirname -- ${here.config_file})" || exit
@@ -283,6 +312,11 @@ before_run: |
   }
   log_damage() {              # [end], after find_snapshot. With `end`, whole logs give their last ID. ZooKeeper takes a hole for the end of a log, and goes on with the next one
     [ ! -d "$logs" ] || perl -e '($directory, $last) = ($ARGV[0], hex((split /[.]/, $ARGV[1])[1]));
+      # Since 3.6, each record and each snapshot ends with a digest of all data. That of empty data is a constant.
+      if (open(SNAPSHOT, "<:raw", "$ARGV[2]/$ARGV[1]") and seek(SNAPSHOT, -33, 2) and read(SNAPSHOT, $tail, 33)) {
+        ($id, $version, $sum, $mark) = unpack("Q> N Q> x12 a", $tail);
+        $digest = $id == 0 ? ($last % 2 ** 32 == 0 && $last <= 2 ** 32 && -s SNAPSHOT < 1000 ? 1371985504 : undef)
+          : $version == 2 && ($id == $last || $id < $last && $last % 2 ** 32 == 0) ? $sum : undef if $mark eq "/" }
       opendir(ALL, $directory) or die "cannot read $directory\n";
       @names = sort { hex(substr $a, 4) <=> hex(substr $b, 4) } grep { /^log[.][0-9a-f]+$/ } readdir ALL;
       shift @names while @names > 1 && hex(substr $names[1], 4) <= $last;
@@ -295,14 +329,20 @@ before_run: |
           # The lower half of its Adler-32 is the sum of its bytes. ZooKeeper also checks the records before the snapshot.
           (1 + unpack("%32C*", $record)) % 65521 == unpack("x6 n", $head) or print "the transaction log $file is damaged after $end bytes" and exit;
           $id = unpack("x12 Q>", $record);
+          ($version, $sum) = unpack("N Q>", substr($record, -12));
+          $sum = undef if $version != 2 || $size < 48;
+          $digest = $sum if $id == $last;
           next if $id <= $last;
           # The lower half of a transaction ID is 1 for the first one of a leader.
           $id == $last + 1 || $id % 2 ** 32 == 1 || $ARGV[1] eq "" or print "a transaction log is missing before $file" and exit;
-          $last = $id;
+          # A new session (-10) changes no data, so it tells whether changes of earlier leaders are missing.
+          $doubt ||= $file if $id != $last + 1 && unpack("x28 l>", $record) == -10 && defined $digest && defined $sum && $sum != $digest;
+          ($last, $digest) = ($id, $sum);
         }
         while ($is_needed and read(LOG, $rest, 65536)) { $rest !~ /[^\0]/ or print "the transaction log $file is damaged after $end bytes" and exit }
       }
-      printf "0x%x", $last if $ARGV[2]' "$logs" "$newest" "$@"
+      print "by its digests, changes are missing before $doubt" and exit if $doubt;
+      printf "0x%x", $last if $ARGV[3]' "$logs" "$newest" "$snapshots" "$@"
   }
   last_change() {             # LOG: prints the ID of its last whole record, if it has one. The text of ZooKeeper's tool also has the data of the znodes
     perl -e 'read(STDIN, $head, 16) == 16 && $head =~ /^ZKLG/ or exit 1;
@@ -395,30 +435,7 @@ observe:
             [ -n "$(ss -Htn state established dst "$host:$port" 2>/dev/null)" ] || [ "$id" = ${here.server_id} ] ||
               said=$(probe -v -w 2 "$host" "$port" 2>&1) || case $said in *refused*) ;; *) echo "$id" ;; esac &
           done; wait; }
-    commit:                   # a new session is a change that a majority must log. `srvr` answers even while a disk hangs
-      run: |
-        before=$(ask srvr) || exit
-        case $before in *'Mode: leader'* | *'Mode: follower'* | *'Mode: observer'*) ;; *) exit 0 ;; esac
-        # With each change, a server compares the digest of its data with the leader's.
-        mismatches() { counts=$(ask mntr) && echo "$counts" | sed -n 's/^zk_digest_mismatches_count.\([0-9]*\).*/\1/p'; }    # with Prometheus, it is 0.0
-        seen=$(mismatches) || exit
-        [ -n "$seen" ] || case $before in *'version: 3.5.'*) ;; *) fail "mntr lacks its metrics, so belay cannot compare its data. Delete metricsProvider.className, and restart it with systemctl" ;; esac
-        since=$(date +%s.%N -d '-0.02 seconds')
-        size=$({ printf '\0\0\0\54'; head -c 24 /dev/zero; printf '\0\0\0\20'; head -c 16 /dev/zero
-          # A local session is not logged, but a write that fails is: this one names a path and a version that do not exist.
-          ! is_on localSessionsEnabled || printf '\0\0\0\44\0\0\0\1\0\0\0\5\0\0\0\20/zookeeper/belay\0\0\0\0\177\0\0\0'
-          printf '\0\0\0\10\0\0\0\2\377\377\377\365'; } |
-          nc -w 3 ${here.address} ${here.port} | wc -c)
-        now=$(mismatches) || exit
-        # A write that fails has no digest. Then each mismatch since its start counts, and so does the number of znodes.
-        if is_on localSessionsEnabled; then [ "$${now:-0}" = 0 ] && ! has_other_count || echo differs
-        else [ -z "$seen" ] || [ "$${now:-$seen}" = "$seen" ] || echo differs; fi
-        case $before in *'Mode: observer'*) exit 0 ;; esac
-        [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
-        logs=$(ask conf | sed -n 's,^dataLogDir=\(.*\)/version-2$,\1,p')    # the file may have changed since the start
-        [ -d "$logs/version-2" ] || fail "its directory $logs/version-2 is gone, so it would start without data"
-        for _ in $(seq 30); do [ -z "$(find -H "$logs/version-2" -name 'log.*' -newermt "@$since")" ] || exit 0; sleep 0.1; done
-        fail "it does not write its log in $logs. Its disk may hang, or it runs with localSessionsEnabled although its file no longer says so"
+    commit: { run: try_commit }
     tls:                      # it opens this port even if it cannot read its key
       run: |
         conf=$(ask conf) && host=$(setting secureClientPortAddress) || exit

@@ -2330,6 +2330,10 @@ case_spare_that_another_cluster_remembers() {
   belay 4 add-node n4 --yes
   says "The sentinel at $(address n5) belongs to another cluster"
   on n5 'redis-cli -p 26380 sentinel reset orders'
+  on n4 "cp /etc/redis/sentinel.conf /tmp/clean && printf 'sentinel %s\n' 'monitor orders $(address n5) 6380 2' 'known-sentinel orders $(address n5) 26381 $(printf %040d 7)' >> /etc/redis/sentinel.conf"
+  belay 4 add-node n4 --yes
+  says "$(address n5):26381 does not answer"
+  on n4 'cat /tmp/clean > /etc/redis/sentinel.conf'
   belay 0 add-node n4 --yes
   prints 1 on n5 'REDISCLI_AUTH=lab redis-cli -p 6380 get own'
   is_whole 4

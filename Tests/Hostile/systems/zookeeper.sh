@@ -1083,7 +1083,7 @@ case_static_list_that_would_not_work() {
   belay 0 status
   on n1 "echo server.4=$(address n4):2888:3888 >> $config"
   belay 4 restart-node n1 --yes
-  says 'would not join again'
+  says 'other members or votes than the ensemble'
   on n2 "sed -i 's/^server.2=[^:]*/server.2=0.0.0.0/' $config && echo reconfigEnabled=true >> $config"
   belay 4 restart-node n2 --yes
   says 'would get the address 0.0.0.0'
@@ -1144,8 +1144,9 @@ case_static_list_with_which_it_would_not_vote() {
   local node other
   node=$(follower) other=$(in_mode follower | sed -n 1p)
   refuses() { on "$node" "sed '$1' /tmp/good > $config" && belay 4 restart-node "$node" --yes --set patience=20s && says "$2"; }
-  refuses "/^server.${other#n}=/d" 'would not join again'
-  refuses "s/=$(address "$other"):/=$(address "$other" | cut -d . -f -3).99:/" 'would not join again'
+  refuses "/^server.${other#n}=/d" 'other members or votes than the ensemble'
+  refuses "s/=$(address "$other"):/=$(address "$other" | cut -d . -f -3).99:/" 'other members or votes than the ensemble'
+  refuses "/^server.${other#n}=/s/participant/observer/" 'other members or votes than the ensemble'
   refuses "/^server.${node#n}=/s/participant/observer/" 'without a vote'
   prints follower mode "$node"
 }
@@ -1721,4 +1722,48 @@ case_last_change_that_looks_like_a_line_of_the_log() {
   recover_words n1 n2,n3,n4,n5
   belay 4 "${words[@]}" --yes
   says 'n2 has newer data than n1'
+}
+
+case_log_of_a_whole_term_is_missing() {
+  start 0
+  local node
+  write_data
+  for node in n1 n2 n3; do on $node "systemctl stop $service"; done
+  for node in n1 n2 n3; do on $node "systemctl start $service"; done
+  eventually 60 takes_writes
+  belay 0 plan restart-node n1
+  on n1 'cd /var/lib/zookeeper/version-2 && rm log.100000001 && find . -name "snapshot.*" ! -name snapshot.0 -delete'
+  fault n2 stop-host
+  fault n3 stop-host
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'changes are missing before'
+  belay 7 "${words[@]}" --yes --override next_start --because 'no backup has that log'
+  says 'n1 lacks changes'
+}
+
+case_files_of_a_member_that_can_reconfigure() {
+  start 1
+  local node=n1
+  belay 0 plan add-node n4
+  on $node "systemctl stop $service && list=\$(sed -n s/^dynamicConfigFile=//p $config) && cat \$list > /tmp/list && rm $config.dynamic*
+    sed -i -e /^reconfigEnabled/d -e /^dynamicConfigFile/d $config && grep ^server /tmp/list >> $config && systemctl start $service"
+  eventually 60 serves $node
+  on n2 "tar -cmPf - $config $config.dynamic*" | on $node 'tar -xmPf -'
+  belay 4 add-node n4 --yes
+  says 'reconfigures:'
+}
+
+case_spare_with_another_encoding_and_an_empty_directory() {
+  start 1
+  local node
+  for node in n1 n2 n3; do drop_in $node language Environment=LANG=C.UTF-8; done
+  drop_in n4 language Environment=LANG=C
+  reboot_with true
+  client "z.create('/m\\u00fcller')"
+  belay 5 add-node n4 --yes
+  says 'another LANG'
+  drop_in n4 language Environment=LANG=C.UTF-8
+  on n4 'install -d -o zookeeper /var/lib/zookeeper/version-2'
+  belay 0 add-node n4 --yes
 }
