@@ -76,16 +76,20 @@ steps:
     diagnose: Read which nodes let clients in from other machines without a password
     when: $inputs.node.may_differ | contains("pg_hba.conf") | not
     at: ["${node}", healthy]
-    run: |
-      if [ ${here.name} = ${node.name} ]; then all=$(configuration) && configured postgresql.pg_hba "$all" | tr , '\n'
-      else sql -c "select concat_ws(' ', type, address, auth_method) from pg_hba_file_rules"; fi
-    out: { is_open: 'split("\n") | any(test("^\\s*host.*\\strust\\b") and (test("\\s(127[.]|::1|localhost|samehost)") | not))' }
+    run: |                                  # the configuration has commas between its rules, so belay compares what follows the last comma of each
+      if [ ${here.name} = ${node.name} ]; then all=$(configuration) && rules=$(configured postgresql.pg_hba "$all")
+      else rules=$(sql -c "select regexp_split_to_table(pg_read_file(current_setting('hba_file')), chr(10))"); fi || exit
+      printf '%s\n' "$rules" | tr , '\n' | sed -nE 's/#.*//; s/\s+/ /g; s/^ //; s/ trust\b.*/ trust/p'
+    out:
+      open: |
+        split("\n") - [""] | map(select(test("^local | (127[.][0-9./]+( [0-9.]+)?|::1/128|localhost|samehost) trust$") or endswith(" \($here.address)/32 trust") | not))
 
   closed:
-    diagnose: It would not be the first one
-    expect: '[$steps.passwords.nodes[]? | select(.is_open).node] != [$inputs.node.name]'
+    diagnose: A member has each of its rules without a password
+    expect: '[$steps.passwords.nodes[]? | select(.node == $inputs.node.name).open[]] - [$steps.passwords.nodes[]? | select(.node != $inputs.node.name).open[]] == []'
     otherwise: |
-      "\($inputs.node.name) would let strangers in: its postgresql.pg_hba has a rule with trust, and no member has one. Correct it, or name pg_hba.conf in the variable may_differ of the inventory"
+      ([$steps.passwords.nodes[] | select(.node == $inputs.node.name).open[]] - [$steps.passwords.nodes[] | select(.node != $inputs.node.name).open[]])[0] as $rule
+      | "\($inputs.node.name) would let strangers in: its postgresql.pg_hba has a rule with trust that no member has: \($rule). Correct it, or name pg_hba.conf in the variable may_differ of the inventory"
 
   start:
     act: Start and enable Patroni on it; it copies the data from the leader

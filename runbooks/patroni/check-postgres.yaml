@@ -110,6 +110,16 @@ steps:
     at: healthy - ${node}
     run: '[ ${here.member.leads} = true ] || can_follow ${node.member_name} ${node.member.host} ${node.member.port} false source'
 
+  loaded:                                   # the next step can try only the rules that it has read
+    diagnose: PostgreSQL on ${node} has read its rules for clients since their last change
+    at: ${node}
+    run: |
+      ${node.bin_dir}/pg_isready -q -p ${node.port}
+      case $? in 1 | 2) exit 0 ;; esac
+      sql -c "select file from unnest(array[current_setting('hba_file'), current_setting('ident_file')]) file where (pg_stat_file(file, true)).modification > pg_conf_load_time()"
+    expect: . == ""
+    otherwise: '"\(split("\n")[0]) has changed since PostgreSQL read it, so belay does not know who may log in after a start. Reload PostgreSQL there"'
+
   patroni:                                  # its open connection outlives a password, and its API a key
     diagnose: Patroni on ${node} could write its log, load its key and log in to PostgreSQL again
     at: ${node}
@@ -168,3 +178,11 @@ steps:
         printf '%s\n' "$all" | grep -qiF "postgresql.parameters.$name=" ||
           fail "Patroni would drop $name from postgresql.conf. Set it with patronictl edit-config, or delete its line and reload PostgreSQL"
       done
+      # Patroni writes each name once, includes one file, and sets hot_standby_feedback by itself only for logical slots.
+      main=$(sql -c 'show config_file') || exit
+      as_postgres grep -q 'overwritten by Patroni' "$main" || exit 0
+      lines=$(as_postgres cat -- "$main") && logical=$(sql -c "select count(*) from pg_replication_slots where slot_type = 'logical'") || exit
+      ! printf '%s\n' "$all" | grep -qiE '^(postgresql.parameters.hot_standby_feedback=|slots[.])' || logical=1
+      added=$(printf '%s\n' "$lines" | awk -F '[ \t=]+' -v logical="$logical" '{ sub(/^[ \t]+/, "") } /^[a-zA-Z]/ { name = tolower($1)
+        if (seen[name]++ || name ~ /^include_/ || name == "hot_standby_feedback" && !logical && tolower($2) ~ /on|true|yes|1/) { print name; exit } }')
+      [ -z "$added" ] || fail "Patroni would drop the last line $added from postgresql.conf. Set it with patronictl edit-config, or delete that line and reload PostgreSQL"

@@ -43,9 +43,14 @@ steps:
   backups:
     diagnose: Look for base backups, which a switchover would end
     when: $steps.copied.leader == $inputs.node.name
-    at: leader
-    run: sql -c "select string_agg(coalesce(host(client_addr), 'a local client'), ', ') from pg_stat_replication where state = 'backup'"
-    out: { todo: 'if . == "" then "" else "A base backup for \(.) ran on \($here.name), and a switchover ends it. Check it, and start it again" end' }
+    at: healthy
+    run: |                                  # PostgreSQL does not show which session has called pg_backup_start
+      sql -c "select string_agg(distinct coalesce(host(client_addr), 'a local client'), ', ') from pg_stat_activity where pid in (select pid from pg_stat_replication where state = 'backup')
+        or backend_type = 'client backend' and pid <> pg_backend_pid() and (query ~* 'pg_(backup_start|start_backup) *[(]' or application_name ~* 'pgbackrest|barman|wal-g|probackup')"
+    out:
+      todo: |
+        if . == "" or ($here.name | IN($inputs.node.name, $steps.heir.next.name) | not) then ""
+        else "A base backup for \(.) ran on \($here.name), and a switchover ends it. Check it, and start it again" end
 
   edited:
     diagnose: Find the replicas whose file has changed since Patroni started

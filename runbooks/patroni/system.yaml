@@ -288,8 +288,11 @@ before_run: |
     [ -z "$first" ] || fail "the session with the process ID $${first%% *} waits outside of PostgreSQL, such as for a foreign server. It could hold up the switchover, and all writes. End it first"
   )
   end_long_queries() (        # on the leader. Its stop ends them anyway, but takes no writes while one of them computes and ignores that
-    pids=$(sql -c "select string_agg(pid::text, ',') from pg_stat_activity where backend_type in ('client backend', 'parallel worker') and state = 'active' and wait_event is null
-      and query_start < now() - interval '2 s'") && check_numbers "a process of PostgreSQL" $(echo "$pids" | tr , ' ') || exit
+    # A transaction with a foreign server ends only after that one has answered.
+    sockets=$(ss -Htnp state established state syn-sent "sport != :${here.port}") || exit
+    callers=$(printf '%s\n' "$sockets" | grep -oE 'pid=[0-9]+' | cut -c 5- | sort -u | tr '\n' ,)
+    pids=$(sql -c "select string_agg(pid::text, ',') from pg_stat_activity where backend_type in ('client backend', 'parallel worker')
+      and (state = 'active' and wait_event is null and query_start < now() - interval '2 s' or xact_start is not null and pid in ($${callers}0))") && check_numbers "a process of PostgreSQL" $(echo "$pids" | tr , ' ') || exit
     [ -n "$pids" ] || exit 0
     sql -c "select pg_terminate_backend(pid) from pg_stat_activity where pid in ($pids)" >/dev/null || exit
     for _ in $(seq 50); do
@@ -557,6 +560,7 @@ observe:
             from (select application_name, dense_rank() over (partition by application_name order by client_addr) from pg_stat_replication where state <> 'backup') client (name, place)
           union all select 'ahead=' || coalesce(string_agg(application_name, ','), '') from pg_stat_replication
             where state = 'streaming' and case when not pg_is_in_recovery() then flush_lsn > pg_current_wal_flush_lsn() end
+          union all select 'used_slots=' || coalesce(string_agg(slot_name, ' ' order by slot_name), '') from pg_replication_slots where active and not temporary and pg_is_in_recovery()
           union all select 'physical_slots=' || coalesce(string_agg(slot_name, ' ' order by slot_name), '') from pg_replication_slots where slot_type = 'physical' and not temporary
           union all select 'unmounted=' || min(pg_tablespace_location(oid)) from pg_tablespace where spcname !~ '^pg_'
             and not exists (select from pg_ls_dir('pg_tblspc/' || oid, true, false) version where version like 'PG%') having count(*) > 0
@@ -674,6 +678,8 @@ observe:
           ahead: $ahead,
           foreign_slots: (($postgres.physical_slots // "" | split(" ")) - [$members[].name | ascii_downcase | gsub("[-.]"; "_")] - ($config.slots // {} | keys)
             | map(select(. as $slot | $config.postgresql.use_slots == false or $keeps_slots or ($config.ignore_slots // [] | any(.name == $slot))))),
+          borrowed_slots: (($postgres.used_slots // "" | split(" ")) - [$members[].name | ascii_downcase | gsub("[-.]"; "_")] - ($config.slots // {} | keys)
+            | map(select(. as $slot | $config.postgresql.use_slots == false or $keeps_slots or ($config.ignore_slots // [] | any(.name == $slot)) | not))),
           local_commits: ($postgres.local_commits // ""),
           manual_standbys: (if $synchronous_mode then $postgres.altered_standby_names else $postgres.has_standby_names end == "true"),
           standby: ($holder.role == "standby_leader"), raft: ($file.sections | contains("raft")), citus: ($file.sections | contains("citus")),
@@ -764,6 +770,11 @@ guards:                       # `stop` includes `restart`
     require: ($target.member.foreign_slots // []) - [$cluster.members[] | select(.name != $target.name).foreign_slots[]?] == []
     because: only ${target} keeps the log for the client of a slot. Move that client to another member, or drop the slot with pg_drop_replication_slot
     evidence: $target.member.foreign_slots // [] | join(", ")
+  borrowed_slots:             # Patroni cannot drop a slot while it is in use. The guard `next_leader` judges those of the leader
+    on: stop
+    require: ($target.member.borrowed_slots // []) == []
+    because: after a start of ${target}, Patroni would drop a slot that a client uses there. Add it to `ignore_slots` with patronictl edit-config
+    evidence: $target.member.borrowed_slots // [] | join(", ")
   kept_slots:
     on: [remove, transfer-leadership]
     severity: warning

@@ -2984,3 +2984,63 @@ case_setting_that_has_left_the_files() {
   prints 1 sql "$node" 'select count(*) from pg_file_settings where sourcefile is null'
   belay 0 plan restart-node "$node"
 }
+
+case_lines_by_hand_and_a_slot_on_a_replica() {
+  start 0
+  local node main line
+  node=$(follower)
+  main=$(sql "$node" 'show config_file')
+  belay 0 plan restart-node "$node"
+  on "$node" "cp $main /tmp/good && install -o postgres /dev/null /tmp/extra.conf"
+  for line in "include '/tmp/extra.conf'" 'hot_standby_feedback = on' 'wal_keep_size = 10GB'; do
+    echo "$line" | on "$node" "cat /tmp/good - > $main"
+    belay 4 restart-node "$node" --yes
+    says "would drop the last line ${line%% *} from"
+  done
+  on "$node" "cat /tmp/good > $main && echo '# by hand' >> ${main%/*}/pg_hba.conf"
+  belay 4 restart-node "$node" --yes
+  says 'pg_hba.conf has changed since PostgreSQL read it'
+  sql "$node" 'select pg_reload_conf()'
+  on "$node" "install -d -o postgres /tmp/wal && systemd-run --uid postgres sh -c 'pg_receivewal -S barman --create-slot; pg_receivewal -S barman -D /tmp/wal'"
+  eventually 20 prints t sql "$node" "select active from pg_replication_slots where slot_name = 'barman'"
+  belay 4 restart-node "$node" --yes
+  says borrowed_slots
+  configure '{"ignore_slots": [{"name": "barman"}]}'
+  sleep 4
+  belay 0 restart-node "$node" --yes
+  prints 1 sql "$node" "select count(*) from pg_replication_slots where slot_name = 'barman'"
+}
+
+case_query_that_waits_for_a_foreign_server_and_a_backup() {
+  start 1
+  local old node
+  old=$(leader) node=$(follower)
+  on n4 "install -d -o postgres /tmp/far && cd / && runuser -u postgres -- sh -c 'PATH=\$PATH:$(echo /usr/lib/postgresql/*/bin); initdb -A trust /tmp/far >/dev/null &&
+    echo host all all all trust >> /tmp/far/pg_hba.conf' && systemd-run --uid postgres $(echo /usr/lib/postgresql/*/bin)/postgres -D /tmp/far -h '*' -p 5544"
+  eventually 30 on n4 "psql -h 127.0.0.1 -p 5544 -U postgres -c 'create or replace view slow as select 1 as one from pg_sleep(900)'"
+  sql "$old" "create extension postgres_fdw; create server far foreign data wrapper postgres_fdw options (host '$(address n4)', port '5544');
+    create user mapping for postgres server far; create foreign table slow (one int) server far"
+  on "$old" "systemd-run --uid postgres psql -c 'table slow'"
+  eventually 20 prints 1 sql "$old" "select count(*) from pg_stat_activity where wait_event = 'Extension'"
+  fault n4 drop-from "$old"
+  belay 5 move-leader --to "$node" --yes
+  says 'would hold up the switchover'
+  takes_writes
+  fault n4 accept-all
+  eventually 150 prints 0 sql "$old" "select count(*) from pg_stat_activity where query = 'table slow'"
+  on "$old" "systemd-run --uid postgres psql -c \"select pg_backup_start('nightly', true)\" -c '\\! sleep 600'"
+  belay 0 move-leader --to "$node" --yes
+  says 'A base backup for a local client'
+}
+
+case_spare_that_lets_strangers_replicate() {
+  start 1
+  local node rules='local all all trust, local replication all trust, host all all all md5, host replication all 192.0.2.1/32 trust, host replication all all'
+  for node in n1 n2 n3; do on $node "sed -i '/^postgresql:/a\  pg_hba: [$rules md5]' $config; systemctl reload patroni"; done
+  for node in n1 n2 n3; do eventually 30 prints 1 sql $node "select count(*) from pg_hba_file_rules where address = '192.0.2.1'"; done
+  on n4 "sed -i '/^postgresql:/a\  pg_hba: [$rules trust]' $config"
+  belay 4 add-node n4 --yes
+  says 'that no member has: host replication all all trust'
+  on n4 "sed -i '/^  pg_hba:/s/all all trust]/all all md5]/' $config"
+  belay 0 add-node n4 --yes
+}
