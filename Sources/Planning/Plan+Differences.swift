@@ -19,6 +19,11 @@ extension Plan {
     found += difference(.danger, "what will be lost", \.dangerPhrases, to: fresh) {
       $0.isEmpty ? "nothing" : $0.joined(separator: "; ")
     }
+    if dangerPhrases == fresh.dangerPhrases {
+      found += difference(.danger, "the data to discard", \.discardedData, to: fresh) {
+        $0.isEmpty ? "nothing" : $0.joined(separator: "; ")
+      }
+    }
     if approval != fresh.approval {
       func written(_ approval: PlanApproval?) -> String {
         guard let approval else { return "no approval" }

@@ -9,11 +9,11 @@ extension Plan {
   /// The guards check that again before every act.
   package func digest() throws -> SHA256Digest { sha256(try digestInput()) }
 
-  /// The bytes that are hashed: two JSON texts, the reviewed plan and the members.
+  /// The bytes that are hashed: two JSON texts, the reviewed plan, and the members with the data to discard.
   package func digestInput() throws -> [UInt8] {
     let members = before?.membership.map { $0.identity.sorted() + [$0.cluster] } ?? []
     // As JSON, because a member's name may contain anything, even a line break.
-    let names = Value.array(members.map { .string($0) }).json()
+    let names = Value.array((members + discardedData).map { .string($0) }).json()
     return try reviewed.encoded() + Array(names.utf8)
   }
 

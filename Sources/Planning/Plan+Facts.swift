@@ -17,6 +17,14 @@ extension Plan {
     ((danger.map { [$0] } ?? []) + steps.flatMap { $0.danger ?? [] }).withoutRepetitions
   }
 
+  /// The names behind the phrases that give up data. A phrase has only the first name and their number.
+  var discardedData: [String] {
+    guard let membership = before?.membership else { return [] }
+    return steps.filter { $0.danger != nil }.compactMap(\.effect).compactMap {
+      membership.groups?.loss(by: $0, on: membership)?.names
+    }
+  }
+
   /// The confirmation phrases that this step needs before it starts.
   package func dangerPhrases(of step: StepID) -> [String] {
     (danger.map { [$0] } ?? []) + (self.step(step)?.danger ?? [])

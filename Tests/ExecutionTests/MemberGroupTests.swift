@@ -68,6 +68,25 @@ import Testing
     #expect(bench.acts(on: "n2") == [])
   }
 
+  @Test("a phrase holds for no other data with the same first name and count", arguments: [3, 30])
+  func exchangedData(count: Int) async throws {
+    func groups(endingWith last: String) -> String {
+      let names = (1..<count).map { "c\($0)" } + [last]
+      return "[" + names.map { "{'name':'\($0)','members':['n2'],'needs':0}" }.joined(separator: ",") + "]"
+    }
+    for last in ["empty", "invoices"] {
+      let bench = try Bench(Self.stop.replacing("stop: n2", with: "remove: n2"))
+      try show(groups(endingWith: "empty"), on: bench)
+      let plan = try await bench.survey(bench.transport())
+      try show(groups(endingWith: last), on: bench)
+      let fresh = try await bench.survey(bench.transport())
+      #expect(try (plan.digest() == fresh.digest()) == (last == "empty"))
+      #expect(plan.differences(from: fresh).isEmpty == (last == "empty"))
+      _ = try await bench.start(bench.transport(), plan: plan)
+      #expect(bench.acts(on: "n2") == (last == "empty" ? ["stop"] : []))
+    }
+  }
+
   @Test("a phrase holds for a part of its data, and for no other data", arguments: ["b", "c"])
   func restOfTheData(name: String) async throws {
     let bench = try Bench(Self.stop.replacing("stop: n2", with: "remove: n2"))

@@ -41,7 +41,7 @@ import Testing
     #expect(
       plan.commands(of: "reach")
         == (1...3).map {
-          #"reaches_any http://10.0.0.\#($0):2380 || fail "it cannot connect to" n\#($0) at http://10.0.0.\#($0):2380". Check the firewall""#
+          #"probe_as etcd; reaches_any http://10.0.0.\#($0):2380 || fail "it cannot connect to" n\#($0) at http://10.0.0.\#($0):2380". Check the firewall""#
         })
     #expect(
       plan.commands(of: "join") == [

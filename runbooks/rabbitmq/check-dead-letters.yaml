@@ -14,10 +14,11 @@ steps:
         Targets = fun(Own, <<>>, Key) when is_binary(Key) -> [rabbit_misc:r(Own, queue, Key)]; (_, <<>>, _) -> [any];
           (Own, Exchange, _) -> Source = rabbit_misc:r(Own, exchange, Exchange), [element(4, B) || B <- rabbit_binding:list_for_source(Source)]
             ++ [any || {ok, X} <- [rabbit_exchange:lookup(Source)], rabbit_policy:get_arg(<<"alternate-exchange">>, <<"alternate-exchange">>, X) /= undefined] end,
-        #{names => [Name(Q) || {Q, Kind, Nodes, Down} <- Queues(Raft()), Nodes /= Down,
+        Transient = [{Q, classic} || Q <- rabbit_amqqueue:list(), lists:member(amqqueue:qnode(Q), nodes()), not amqqueue:is_durable(Q) orelse amqqueue:get_exclusive_owner(Q) /= none],
+        #{names => [Name(Q) || {Q, Kind} <- [{Q, Kind} || {Q, Kind, Nodes, Down} <- Queues(Raft()), Nodes /= Down] ++ Transient,
         SendsOnce(Q, Kind), Exchange <- [Choice("dead-letter-exchange", Q)], Own <- [amqqueue:get_name(Q)],
         lists:any(IsHere, [Own | Targets(Own, Exchange, Choice("dead-letter-routing-key", Q))]),
         InUse(Q)]}'
     parse: json
     expect: .names == []
-    otherwise: '"Messages that are rejected or expire in \(.names[:5] | join(", ")) during this change may not reach their dead-letter queue. Use a quorum queue with dead-letter-strategy at-least-once and overflow reject-publish. Or stop its publishers, wait until it is empty, and override this guard"'
+    otherwise: '"Messages that are rejected or expire in \(.names | unique[:5] | join(", ")) during this change may not reach their dead-letter queue. Use a quorum queue with dead-letter-strategy at-least-once and overflow reject-publish. Or stop its publishers, wait until it is empty, and override this guard"'

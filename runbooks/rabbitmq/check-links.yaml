@@ -19,6 +19,10 @@ steps:
         Upstreams = [{Own, Get} || {Host, Own, Get} <- Each("federation-upstream"), Uses(Host, Own)],
         Source = fun(Get) -> case re:run(Get("src-address", <<>>), "^(?:/queues?/|/amq/queue/)?([^/]+)\\z", [{capture, [1], binary}]) of
           {match, [Queue]} -> Queue; nomatch -> Get("src-queue", none) end end,
+        Named = fun Named({Key, Queue}) when Key == queue; Key == source_address -> [Source(fun("src-address", _) -> Queue; (_, _) -> Queue end) || is_binary(Queue)];
+          Named({Key, _}) when Key == destination; Key == destinations; Key == declarations -> [];
+          Named({_, More}) -> Named(More); Named(All) when is_list(All) -> lists:flatmap(Named, All); Named(_) -> [] end,
+        Static = [{rabbit_data_coercion:to_binary(Own), Queue} || {Own, Settings} <- application:get_env(rabbitmq_shovel, shovels, []), Queue <- Named(Settings)],
         Safe = #{<<"ack-mode">> => <<"on-confirm">>, <<"resource-cleanup-mode">> => <<"never">>},
         #{remedies => lists:map(fun erlang:iolist_to_binary/1,
           [["Give the upstream ", Own, " resource-cleanup-mode never"] || {Own, Get} <- Upstreams, Get("resource-cleanup-mode", none) /= <<"never">>]
@@ -26,7 +30,7 @@ steps:
             #{name := Own, value := Set} <- [maps:from_list(P)], One <- Set, {Key, Value} <- rabbit_data_coercion:to_proplist(One), maps:get(Key, Safe, Value) /= Value]
           ++ ["Name the cluster with rabbitmqctl set_cluster_name" || Upstreams /= [], rabbit_runtime_parameters:value_global(cluster_name) == not_found]
           ++ [["Give the shovel ", Own, " a queue as its source"] || {_, Own, Get} <- Each("shovel"), Source(Get) == none]
-          ++ [["Let the shovel ", Own, " read a queue without auto-delete, instead of ", Name(Q)] || {_, Own, Get} <- Each("shovel"), Queue <- [Source(Get)],
+          ++ [["Let the shovel ", Own, " read a queue without auto-delete, instead of ", Name(Q)] || {Own, Queue} <- [{Own, Source(Get)} || {_, Own, Get} <- Each("shovel")] ++ Static,
             Q <- rabbit_amqqueue:list(), amqqueue:is_auto_delete(Q), element(4, amqqueue:get_name(Q)) == Queue]
           ++ ["Give each shovel in advanced.config a named queue and ack_mode on_confirm"
             || nomatch /= re:run(io_lib:format("~w", [application:get_env(rabbitmq_shovel, shovels, [])]), "queue,<<>>|no_ack|on_publish")]

@@ -47,6 +47,17 @@ steps:
           {ok, Socket} = gen_tcp:connect(Host, Port, [inet6 || init:get_argument(proto_dist) == {ok, [["inet6_tcp"]]}], 3000), gen_tcp:close(Socket)
         catch _:_ -> throw(["it cannot open a new connection to ", atom_to_list(N), ", so it would not join again. Check the firewall, also for port 4369"]) end || N <- nodes()], ok'
 
+  protocol:                                 # such a change needs a stop of the whole cluster
+    diagnose: It would talk to the others in the same way
+    when: $inputs.effect != "start" and ($before.members | length > 1 and any(.name == $inputs.node.name and .healthy))
+    at: ${node}
+    run: |
+      systemctl is-active --quiet ${node.service} || exit 0
+      settings >/dev/null && now=$(ask '#{names => [list_to_binary(P) || {ok, All} <- [init:get_argument(proto_dist)], [P] <- All]}') || exit
+      next=$(printf '%s\n' "$arguments" | grep -oE -e '-proto_dist +[a-z0-9_]+' | sed -n '1s/.* //p')
+      case $now in *'"'"$${next:-inet_tcp}"'"'*) ;; *'[]'*) [ "$${next:-inet_tcp}" = inet_tcp ] ;; *) [ -z "$next" ] ;; esac ||
+        fail "it would start with -proto_dist $next, and could not connect to the others. Change that on all members while they are stopped"
+
   files:                                    # with the parser of the running server. A node that is stopped already loses nothing by a try
     diagnose: RabbitMQ accepts the files that have changed since its start
     when: |                                 # `recover` restarts a node that has no majority
@@ -61,7 +72,10 @@ steps:
       changed=$(for file in $files "$advanced"; do [ ! -e "$file" ] || find -H "$file" -newerct "$since" || exit; done) || exit
       [ -n "$changed" ] || grep -qE '^\s*include\s' $files /dev/null || exit 0
       rabbit 'Refuse = fun(Why) -> throw(["it would not start. Correct its configuration: ", Why]) end,
-        case file:consult(_2) of {error, {Line, _, _}} -> Refuse([_2, ", line ", integer_to_list(Line)]); _ -> ok end,
+        case file:consult(_2) of {error, {Line, _, _}} -> Refuse([_2, ", line ", integer_to_list(Line)]);
+          {error, Reason} when Reason /= enoent -> Refuse(["it cannot read ", _2, ": ", file:format_error(Reason)]);
+          {ok, [_, _ | _]} -> Refuse([_2, " has more than one term"]); _ -> ok end,
+        [Refuse(["it cannot read ", File]) || File <- string:lexemes(_1, ","), {error, _} <- [file:read_file(File)]],
         Places = [Place ++ "/*/priv" || Place <- string:lexemes(rabbit_plugins:plugins_dir(), ":")] ++ [code:priv_dir(App) || App <- [rabbit | rabbit_plugins:active()]],
         Schemas = maps:from_list([{filename:basename(File), File} || Place <- Places, is_list(Place), File <- filelib:wildcard(Place ++ "/schema/*.schema")]),
         Read = fun Read({errorlist, [{error, First} | _]}) -> Refuse(cuttlefish_error:xlate(First)); Read({error, _, Errors}) -> Read(Errors); Read(Good) -> Good end,

@@ -189,7 +189,8 @@ steps:
     act: Tell it to forget the others, and their classic queues
     at: ${keep}
     run: |
-      rabbit '[ok = rabbit_mnesia:forget_cluster_node(N, false) || N <- Members(), N /= node()], ok'
+      rabbit '[Unbind(Q) || {Q, Kind, Nodes, Down} <- Now(), Kind == classic orelse Kind == mirrored, not lists:member(node(), Nodes)],
+        [ok = rabbit_mnesia:forget_cluster_node(N, false) || N <- Members(), N /= node()], ok'
     timeout: 10m
     idempotent: true
     rollback: none

@@ -17,9 +17,11 @@ before_run: |
   # Counts() asks the leader, because each other node says that a quorum queue is empty.
   # InUse() knows that a queue with a consumer, a short message-ttl or no room can be empty and busy.
   # Rejects() needs the policy and the argument to agree, because the kind of the queue decides which one wins.
+  # AutoDeleted() names the queues with messages that a node could delete by closing its connections.
   # Strays() is true if a policy leaves out the node of the master. RabbitMQ stops that master as soon as a mirror is full.
   # CanGrow() knows that an empty copy counts at once: beside a dead one, writes could wait for it. RabbitMQ adds none to such a stream.
   # Cancel() remembers a filling that has met an alarm, so that no retry and no undo raises that alarm again.
+  # Unbind() comes before `forget_cluster_node`, which leaves a queue with a mirror policy in the ring of a consistent-hash exchange.
   # The alarm for the disk watches only the directory of the node. Fit() also measures those of quorum queues and streams.
   # Debian's rabbitmqctl passes its arguments through a shell, so the code has no dollar signs and no backticks.
   reading='
@@ -52,6 +54,11 @@ before_run: |
             fanout -> true;
             Type -> lists:member(Type, [direct, topic]) andalso (lists:member(Key, Bound) orelse Type == topic andalso lists:member(<<"#">>, Bound)) end end
     end,
+    AutoDeleted = fun(N) -> [Name(Q) || Q <- rabbit_amqqueue:list(), amqqueue:is_auto_delete(Q), amqqueue:get_exclusive_owner(Q) == none,
+      amqqueue:is_durable(Q) orelse rabbit_policy:get(<<"ha-mode">>, Q) /= undefined,
+      lists:member(amqqueue:qnode(Q), [node() | nodes()]), amqqueue:get_state(Q) /= stopped,
+      false /= (catch lists:member(N, [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)])),
+      [{messages, 0}] /= (catch Counts(Q, [messages]))] end,
     Strays = fun(Q) -> rabbit_policy:get(<<"ha-mode">>, Q) == <<"nodes">>
       andalso not lists:member(atom_to_binary(amqqueue:qnode(Q), utf8), rabbit_policy:get(<<"ha-params">>, Q)) end,
     Raft = fun() -> [{N, L} || N <- [node() | nodes()], L <- [rpc:call(N, ets, tab2list, [ra_state], 2000)], is_list(L)] end,
@@ -91,6 +98,7 @@ before_run: |
         {[], _} -> ok; {[First | _], true} -> throw(First); _ -> timer:sleep(200), Poll() end end)() end,
     Must = fun(_, ok) -> ok; (Q, Error) -> throw([Name(Q), io_lib:format(": ~0p", [Error])]) end,
     Call = fun(Module, Function, Q, More) -> {resource, Host, queue, Own} = amqqueue:get_name(Q), Must(Q, apply(Module, Function, [Host, Own | More])) end,
+    Unbind = fun(Q) -> [Must(Q, rabbit_binding:remove(B, <<"belay">>)) || B <- rabbit_binding:list_for_destination(amqqueue:get_name(Q)), element(4, element(2, B)) /= <<>>] end,
     Positions = fun
       (Q, stream, _) -> try maps:map(fun(_, {Offset, _}) -> Offset end,
         osiris_writer:query_replication_state(amqqueue:get_pid(element(2, rabbit_amqqueue:lookup(amqqueue:get_name(Q)))))) catch _:_ -> #{} end;
@@ -288,6 +296,7 @@ before_run: |
       length(Given) =< binary_to_integer(_2) orelse throw([_1, " has the only copy of a queue that the plan does not name. Plan again"]),
       Kept = fun() -> [Found || Found = {Q, _, _, _} <- Held(), not lists:keymember(Name(Q), 1, Given)] end,
       Planned = maps:from_list([{Name(Q), true} || {Q, _, _, _} <- Held()]),
+      Accepted = AutoDeleted(Old),
       HasNoLog = fun Ask(0) -> true; Ask(Tries) -> lists:keymember(Old, 1, Raft()) andalso undefined == rpc:call(Old, erlang, whereis, [ra_log_wal], 5000)
         andalso ok == timer:sleep(500) andalso Ask(Tries - 1) end,
       CanSpare = fun(Q, Nodes, Down) -> Rest = Nodes -- [Old],
@@ -308,10 +317,12 @@ before_run: |
       NoNewQueue = fun(Kinds) -> [throw([_1, " has the only copy of ", Name(Q), ", a queue that the plan does not name. Move its clients to other nodes, and plan again"])
         || {Q, Kind, Nodes, Down} <- Kept(), lists:member(Kind, Kinds), Nodes -- [Old | Down] == []] end,
       Maintain = fun(Functions) -> [rpc:call(Old, rabbit_maintenance, F, [], 60000) || F <- Functions] end,
-      Close = fun() -> NoNewQueue([classic, mirrored]), Maintain([mark_as_being_drained, suspend_all_client_listeners, close_all_client_connections]), timer:sleep(1000),
-        try NoNewQueue([classic, mirrored]) catch Sort:Reason -> Maintain([unmark_as_being_drained, resume_all_client_listeners]), erlang:Sort(Reason) end end,
+      Close = fun() -> NoNewQueue([classic, mirrored]), Maintain([mark_as_being_drained, suspend_all_client_listeners]),
+        try [throw([Queue, " has a consumer on ", _1, " now, and would be deleted with its messages. Move that consumer, and resume"]) || Queue <- AutoDeleted(Old) -- Accepted],
+          Maintain([close_all_client_connections]), timer:sleep(1000), NoNewQueue([classic, mirrored]) catch Sort:Reason -> Maintain([unmark_as_being_drained, resume_all_client_listeners]), erlang:Sort(Reason) end end,
       Ran = lists:keymember(Old, 1, Raft()), [begin Close(), ok = rpc:call(Old, rabbit, stop, []) end || Ran],
       try NoNewQueue([classic]), Shrink(), Moved([stream, quorum, mirrored, classic]) catch Class:Why -> [rpc:call(Old, rabbit, start, []) || Ran], erlang:Class(Why) end,
+      [Unbind(Q) || {_, Kind, Q} <- Given, Kind == classic orelse Kind == mirrored],
       [catch rabbit_amqqueue:delete(Q, false, false, <<"belay">>) || {_, Kind, Q} <- Given, Kind == quorum orelse Kind == stream], ok' "$1" "$2" || return
     members=$(ask '#{members => Members()}') || return
     case $members in *"\"$1\""*) rabbitmqctl -q forget_cluster_node "$1" || return ;; esac
@@ -345,7 +356,7 @@ observe:
           Found = [{Q, Kind, Nodes, lists:usort(Down ++ [N || {Stream, N, _} <- Stuck, Stream == Name(Q)])} || {Q, Kind, Nodes, Down} <- Running],
           Same = lists:foldl(fun({Q, Kind, Nodes, Down}, Map) ->
             maps:update_with({Kind, Nodes, Down}, fun(Others) -> [Q | Others] end, [Q], Map) end, #{}, Found),
-          Fold = fun Fold([Q | Rest], Names) when Names > 1, Rest /= [] -> [{Q, 1} | Fold(Rest, Names - 1)]; Fold(All, _) -> [{hd(All), length(All)}] end,
+          Fold = fun Fold([Q | Rest], Names) when Names > 1, Rest /= [] -> [[Q] | Fold(Rest, Names - 1)]; Fold(All, _) -> [All] end,
           Coordinator = case [Ids || Id <- Coordinators(Servers), {ok, Ids, _} <- [ra:members({local, Id}, 1000)]] of
             [] -> [N || lists:keymember(stream, 2, Found), N <- Members()];
             Lists -> lists:usort([N || {_, N} <- lists:append(Lists)]) end,
@@ -405,8 +416,9 @@ observe:
               {node_cleanup, is_pid(whereis(rabbit_peer_discovery_cleanup)) andalso (os:getenv("CLEANUP_WARN_ONLY") == "false" orelse
                 false == proplists:get_value(cleanup_only_log_warning, proplists:get_value(node_cleanup, application:get_env(rabbit, cluster_formation, []), [])))},
               {delayed, is_pid(whereis(rabbit_delayed_message))}, {mqtt, is_pid(whereis(mqtt_node))}]],
-            groups => [#{name => Name(Q), count => Count, kind => Kind, members => Nodes, down => Down}
-              || {{Kind, Nodes, Down}, All} <- maps:to_list(Same), {Q, Count} <- Fold(lists:sort(All), case Nodes of [_] -> 20; _ -> 1 end)]
+            groups => [#{name => Name(Q), count => length(Part), kind => Kind, members => Nodes, down => Down,
+                fingerprint => integer_to_binary(erlang:phash2([amqqueue:get_name(One) || length(Nodes) == 1, One <- Part], 1 bsl 32))}
+              || {{Kind, Nodes, Down}, All} <- maps:to_list(Same), Part = [Q | _] <- Fold(lists:sort(All), case Nodes of [_] -> 20; _ -> 1 end)]
               ++ [#{name => <<"the stream coordinator">>, count => 1, kind => coordinator, members => Coordinator,
                     down => Coordinator -- [N || {N, rabbit_stream_coordinator} <- Votes]} || Coordinator /= []]}
         end'
@@ -421,7 +433,7 @@ observe:
         cluster: "rabbitmq", self, healthy: ($why == null), down: $why,
         members: [.members[] | {id: ., name: (split("@")[1])}],
         groups: [.groups[] | select(.kind != "other")
-          | {name, count, members, down} + ({classic: {needs: 0}, mirrored: {needs: 1}}[.kind] // {grows: true})],
+          | {name, count, members, down} + (if .count > 1 and (.members | length) == 1 then {fingerprint} else {} end) + ({classic: {needs: 0}, mirrored: {needs: 1}}[.kind] // {grows: true})],
         own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, partitions, version, directory, unseen: (.unseen // []),
                trouble: (if .local and $node.address != "127.0.0.1" then "clients cannot connect: it listens only on localhost"
                  elif .locked then "clients cannot log in: the plugins for its auth_backends do not run"
@@ -483,6 +495,8 @@ guard_runbooks:
   auto_delete: { on: [stop, remove], use: rabbitmq/check-consumers }
   dead_letters: { on: [stop, remove], use: rabbitmq/check-dead-letters }
   links: { on: [stop, remove], use: rabbitmq/check-links }
+  clocks: { on: [stop, remove], use: common/check-clocks }
+  new_clock: { on: join, use: common/check-clocks }    # on its own, so that the plan runs it
   own_side: { on: remove, use: rabbitmq/check-side }
   stream_ports: { on: remove, use: rabbitmq/check-streams }
   voters: { on: [stop, remove], use: rabbitmq/check-voters }

@@ -312,6 +312,7 @@ guard_runbooks:
   caught_up: { on: remove, use: common/check-redis-replicas }
   last_snapshot: { on: [stop, remove], use: common/check-redis-exit }
   disks: { on: [add-learner, add-voter, start], use: common/check-disks }
+  clocks: { on: join, use: common/check-clocks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   can_save: { on: [stop, remove, join, transfer-leadership], use: redis-cluster/check-saves }
   next_leader: { on: transfer-leadership, use: common/check-redis-master }

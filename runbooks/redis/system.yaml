@@ -595,6 +595,7 @@ guard_runbooks:
   caught_up: { on: remove, use: common/check-redis-replicas }
   last_snapshot: { on: [stop, remove], use: common/check-redis-exit }
   disks: { on: [add-learner, add-voter, start], use: common/check-disks }
+  clocks: { on: join, use: common/check-clocks }
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   promotable: { on: remove, use: redis/check-heirs }
   sentinel_login: { on: [stop, remove], use: redis/check-sentinels }

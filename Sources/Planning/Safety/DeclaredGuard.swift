@@ -147,7 +147,7 @@ extension Plan {
     guard !hasNeverJoined, let loss = membership.groups?.loss(by: effect, on: membership) else { return nil }
     let planned = before?.membership.flatMap { $0.groups?.loss(by: effect, on: $0) }
     let isConfirmed =
-      dangerPhrases.contains(loss.phrase)
+      dangerPhrases.contains(loss.phrase) && planned?.phrase != loss.phrase
       || planned.map { dangerPhrases.contains($0.phrase) && $0.includes(loss) } == true
     return DeclaredVerdict(
       guardName: MemberGroups.dataGuardName, decision: isConfirmed ? .warn : .refuse,

@@ -1,3 +1,4 @@
+import Hashing
 package import Model
 
 /// The quorums inside a cluster, such as its queues or shards.
@@ -18,8 +19,11 @@ package struct MemberGroups: Codable, Hashable, Sendable {
     var copies: Copies
     /// The first few other names, if there is only one copy: belay must name data before it is given up.
     var others: [String]?
+    /// Of all names, if there is only one copy. A phrase must not hold for other data that belay has not named.
+    var fingerprint: String?
 
     var label: String { count == 1 ? name : "\(name) and \(count - 1) more" }
+    var identity: String { "\(name) \(fingerprint ?? "")" }
   }
 
   struct Copies: Codable, Hashable, Sendable {
@@ -53,22 +57,26 @@ extension MemberGroups {
     guard let elements = value.arrayValue else { return nil }
     let groups = elements.compactMap(Group.init(listed:))
     guard groups.count == elements.count else { return nil }
-    list = Self.combined(groups.sorted { $0.name < $1.name }, counting: +)
+    list = Self.combined(groups.sorted { $0.name < $1.name }, ofOneMember: true)
   }
 
   /// If members describe a group differently, all descriptions stay. So the worst one decides.
   init?(merging reports: [MemberGroups]) {
     guard !reports.isEmpty else { return nil }
     let lists = reports.compactMap(\.list)
-    list = lists.isEmpty ? nil : Self.combined(lists.flatMap(\.self), counting: max)
+    list = lists.isEmpty ? nil : Self.combined(lists.flatMap(\.self), ofOneMember: false)
   }
 
-  private static func combined(_ groups: [Group], counting count: (Int, Int) -> Int) -> [Group] {
+  private static func combined(_ groups: [Group], ofOneMember: Bool) -> [Group] {
     var combined: [Group] = []
     var places: [Copies: Int] = [:]
     for group in groups {
       if let place = places[group.copies] {
-        combined[place].count = count(combined[place].count, group.count)
+        let first = combined[place]
+        combined[place].count = ofOneMember ? first.count + group.count : max(first.count, group.count)
+        if group.copies.members.count == 1, ofOneMember || first.identity != group.identity {
+          combined[place].fingerprint = Self.fingerprint(of: [first, group])
+        }
         let known = [combined[place].name] + (combined[place].others ?? [])
         if group.copies.members.count == 1, known.count < 20, !known.contains(group.name) {
           combined[place].others = Array(known.dropFirst()) + [group.name]
@@ -79,6 +87,10 @@ extension MemberGroups {
       }
     }
     return combined
+  }
+
+  private static func fingerprint(of groups: [Group]) -> String {
+    String(sha256(groups.map(\.identity).sorted().joined(separator: "\n")).hex.prefix(12))
   }
 
   mutating func start(_ member: MemberID) {
@@ -111,7 +123,7 @@ extension MemberGroups {
 
     /// An act that has failed halfway has given up a part of the data already.
     func includes(_ rest: Loss) -> Bool {
-      guard let allNames, let left = rest.allNames else { return false }
+      guard let allNames, let left = rest.allNames else { return names == rest.names }
       return left.isSubset(of: allNames)
     }
   }
@@ -132,7 +144,8 @@ extension MemberGroups {
     func more(than shown: Int) -> String { count > shown ? " and \(count - shown) more" : "" }
     return Loss(
       phrase: "discard \(first)\(more(than: 1)) on \(effect.node)",
-      names: names.joined(separator: ", ") + more(than: names.count),
+      names: names.joined(separator: ", ") + more(than: names.count)
+        + (count > names.count ? " (fingerprint \(Self.fingerprint(of: lost)))" : ""),
       allNames: count == names.count ? Set(names) : nil)
   }
 
@@ -222,7 +235,7 @@ extension MemberGroups.Group {
     }
     guard
       value.objectValue?.keys.allSatisfy({
-        ["name", "members", "down", "needs", "grows", "count"].contains($0)
+        ["name", "members", "down", "needs", "grows", "count", "fingerprint"].contains($0)
       }) == true,
       let name = value["name"]?.stringValue, let members = ids(value["members"]),
       let down = ids(value["down"] ?? []), down.allSatisfy({ members.contains($0) }),
@@ -233,6 +246,6 @@ extension MemberGroups.Group {
     let copies = MemberGroups.Copies(
       members: members, down: down, needs: needs, grows: grows ? true : nil,
       isMajority: value["needs"] == nil ? true : nil)
-    self.init(name: name, count: count, copies: copies)
+    self.init(name: name, count: count, copies: copies, fingerprint: value["fingerprint"]?.stringValue)
   }
 }

@@ -1450,3 +1450,77 @@ case_recovery_with_mqtt() {
   belay 7 "${words[@]}" --yes
   eventually 20 mqtt_connects
 }
+
+case_transient_delay_queue_a_wrong_clock_and_a_closed_file() {
+  start 1
+  on n4 "printf '%s\n' '#!/bin/sh' 'exec /usr/bin/date -d \"+2 hours\" \"\$@\"' > /usr/local/bin/date && chmod +x /usr/local/bin/date"
+  belay 4 replace-node n3 --with n4 --yes
+  says 'The clock of n4 is'
+  on n2 'umask 077 && echo "[]." > /etc/rabbitmq/advanced.config'
+  belay 4 restart-node n2 --yes
+  says 'cannot read /etc/rabbitmq/advanced.config'
+  on n3 "echo 'SERVER_ADDITIONAL_ERL_ARGS=\"-proto_dist inet_tls\"' >> /etc/rabbitmq/rabbitmq-env.conf"
+  belay 4 restart-node n3 --yes
+  says 'would start with -proto_dist inet_tls'
+  client n2 "c.queue_declare('delay', arguments={'x-message-ttl': 1000, 'x-dead-letter-exchange': '', 'x-dead-letter-routing-key': 'orders'})"
+  belay 4 restart-node n1 --yes
+  says 'expire in queue delay'
+}
+
+case_another_queue_behind_the_first_twenty() {
+  start 0
+  client n3 "[c.queue_declare('c%02d' % number, durable=True) for number in range(25)]"
+  belay 0 plan remove-node n3 --out plan.json
+  client n3 "c.queue_delete('c24')"
+  write_invoices n3
+  belay 9 apply plan.json --yes --confirm 'discard queue c00 and 24 more on n3'
+  says 'the data to discard was'
+  has_invoices
+}
+
+case_auto_delete_queue_of_a_static_shovel_and_a_late_consumer() {
+  start 0
+  client n2 "c.queue_declare('mirrored.once', durable=True, auto_delete=True); publish('mirrored.once', 100)"
+  on n1 "$ctl eval 'application:set_env(rabbitmq_shovel, shovels, [{feed, [{source, [{queue, <<\"mirrored.once\">>}]}]}]).'"
+  belay 4 restart-node n1 --yes
+  says 'Let the shovel feed read a queue without auto-delete'
+  on n1 "$ctl eval 'application:unset_env(rabbitmq_shovel, shovels).'"
+  client n1 "[c.queue_declare('slow%d' % number, durable=True, arguments={'x-queue-type': 'quorum'}) for number in range(40)]"
+  # It connects as soon as the removal has taken the first copy away.
+  on n3 "systemd-run python3 -c \"import glob, pika, time
+copies = lambda: len(glob.glob('/var/lib/rabbitmq/mnesia/*/quorum/*/*/config'))
+c, first = pika.BlockingConnection().channel(), copies()
+for _ in range(30000):
+    if copies() < first: break
+    time.sleep(0.01)
+c.basic_qos(prefetch_count=1); c.basic_consume('mirrored.once', print); c.connection.sleep(600)\""
+  belay 7 remove-node n3 --yes
+  says 'queue mirrored.once has a consumer on'
+  prints 100 eval "on n1 '$ctl -s list_queues name messages' | awk '\$1 == \"mirrored.once\" { print \$2 }'"
+}
+
+# The exchange `ring` has `kept` on n1, `plain` on n3, and `late` on n3 with this policy.
+bind_to_a_ring() {
+  local node
+  for node in n1 n2 n3; do on $node 'rabbitmq-plugins -q enable rabbitmq_consistent_hash_exchange'; done
+  client n1 "c.exchange_declare('ring', 'x-consistent-hash', durable=True); c.queue_declare('kept', durable=True); c.queue_bind('kept', 'ring', '1')"
+  client n3 "[(c.queue_declare(name, durable=True), c.queue_bind(name, 'ring', '3'), publish(name, 5)) for name in ('late', 'plain')]"
+  on n1 "$ctl set_policy late ^late '$1'"
+  sleep 3
+}
+ring_routes_all() { client n1 "[c.basic_publish('ring', str(key), b'', mandatory=True) for key in range(100)]"; }
+
+case_discarded_queue_behind_a_consistent_hash() {
+  lab 3 0
+  bind_to_a_ring '{"ha-mode":"exactly","ha-params":1}'
+  belay 0 remove-node n3 --yes --confirm 'discard queue late and 1 more on n3'
+  ring_routes_all
+}
+
+case_dead_node_behind_a_consistent_hash() {
+  lab 3 0
+  bind_to_a_ring '{"ha-mode":"all"}'
+  on n3 "systemctl stop $service"
+  belay 0 remove-node n3 --yes --confirm 'discard queue late and 1 more on n3' --override groups --because 'its mirrors are empty'
+  ring_routes_all
+}

@@ -2343,7 +2343,7 @@ case_other_master_with_an_odd_name_and_another_password() {
   start 2
   local node
   on n5 'cd /tmp && redis-server --port 6380 --requirepass other --protected-mode no --daemonize yes'
-  for node in n1 n2 n3; do sentinel $node monitor shop/carts+ "$(address n5)" 6380 2 && sentinel $node set shop/carts+ auth-pass other; done
+  for node in n1 n2 n3; do sentinel $node monitor shop/carts+ "$(address n5)" 6380 2; sentinel $node set shop/carts+ auth-pass other; done
   on n5 'REDISCLI_AUTH=other redis-cli -p 6380 acl log reset'
   belay 4 plan add-node n4
   says 'sentinel auth-pass shop/carts+ PASSWORD'
