@@ -82,7 +82,7 @@ import Testing
       let fresh = try await bench.survey(bench.transport())
       #expect(try (plan.digest() == fresh.digest()) == (last == "empty"))
       #expect(plan.differences(from: fresh).isEmpty == (last == "empty"))
-      _ = try await bench.start(bench.transport(), plan: plan)
+      _ = try await bench.start(bench.transport(), plan: plan, phrases: plan.dangerPhrases)
       #expect(bench.acts(on: "n2") == (last == "empty" ? ["stop"] : []))
     }
   }
