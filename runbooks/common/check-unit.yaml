@@ -4,6 +4,8 @@ inputs:
   node: { type: node, help: the member that stops or leaves }
   unit: { type: string, help: its systemd unit }
   port: { type: string, default: "", help: a port of the database }
+  effect: { type: string, default: "", help: what happens to it }
+  served: { type: bool, default: true, help: false if a failed run has just added it }
 
 steps:
   runs:                                     # a container needs no unit
@@ -63,6 +65,11 @@ steps:
   alone:
     use: common/check-dependents
     when: $before.members | any(.name == $inputs.node.name)
+    with: { node: "${node}", unit: "${unit}" }
+
+  stays_off:
+    use: common/check-wanted
+    when: $inputs.effect == "remove" and $inputs.served
     with: { node: "${node}", unit: "${unit}" }
 
   others:                                   # a member serves until its stop is complete

@@ -19,6 +19,7 @@ steps:
     for: { member: ["${nodes}", "${lost}"] }
     steps:
       one: { use: common/check-dependents, with: { node: "${member}", unit: "${member.service}" } }
+      stays_off: { use: common/check-wanted, with: { node: "${member}", unit: "${member.service}" } }
 
   none:                                     # otherwise there would be two clusters
     diagnose: No member serves
@@ -48,11 +49,11 @@ steps:
     # belay: allow text-may-run because the value holds only addresses
     run: |
       named=" $(for host in $(echo ${steps.none.addresses} | tr , ' '); do resolve "$host"; done | tr '\n' ' ')"
-      hosts=$(peers) || exit
-      for host in $hosts; do
-        case $named in *" $(resolve "$host" | head -n 1) "*) continue ;; esac
-        if connects "$host" ${here.group_port}; then fail "Galera still runs on $host. Stop it there, or name that node too"; fi
-        echo "$host"
+      places=$(group_places) || exit
+      for place in $places; do
+        host=$${place%:*} port=$${place##*:}
+        case $named in *" $(resolve "$host" | head -n 1) "*) [ "$port" != ${here.group_port} ] || continue ;; *) echo "$host" ;; esac
+        if connects "$host" "$port"; then fail "Galera still runs on $host, at port $port. Stop it there, or name that node too"; fi
       done
     out: { has_others: '. != ""' }
 
@@ -92,7 +93,7 @@ steps:
   same_cluster:                             # a server that is killed during a change of the schema leaves zeros there
     diagnose: Compare the identifiers of their clusters
     expect: '[$steps.check_data.nodes[].cluster | select(test("[1-9a-f]"))] | unique | length <= 1'
-    otherwise: '"Their data is from different clusters: \([$steps.check_data.nodes[] | "\(.node) has \(.cluster)"] | join(", "))"'
+    otherwise: '"Their data is from different clusters: \([$steps.check_data.nodes[] | "\(.node) has \(.cluster)"] | join(", ")). After a recovery that has started one node, its data is the newest. Move the data of the others away, and name them as lost"'
 
   local_tables:                             # a full copy replaces them, and any start may need one
     diagnose: They have no tables that Galera does not replicate

@@ -16,7 +16,9 @@ node:                         # defaults for every node; the inventory can overr
 
 include: [common/machine.sh, common/network.sh]
 before_run: |
-  sql() { mariadb --host=localhost --protocol=socket --skip-table --skip-vertical "$@"; }    # ~/.my.cnf may name another server or format
+  sql() {                     # ~/.my.cnf may name another server or format. It and the server may cut each answer short
+    mariadb --host=localhost --protocol=socket --skip-table --skip-vertical --skip-safe-updates --init-command='set sql_select_limit = 18446744073709551615' "$@"
+  }
   as_mysql() { runuser -u mysql -- "$@"; }
   setting() {                 # what the next start will use
     options=$(my_print_defaults --mysqld) || return
@@ -138,6 +140,10 @@ before_run: |
     usual=$({ provider_option base_port; echo "$own" | sed -nE 's/^[^:]+:([0-9]+)$/\1/p'; echo 4567; } | head -n 1)
     for seed in $(printf '%s\n' "$list" | sed 's|^gcomm://||; s/?.*//; s/,/ /g'); do case $seed in *:*) echo "$seed" ;; *) echo "$seed:$usual" ;; esac; done
   }
+  group_places() {            # wherever a member or an arbitrator may listen
+    listed=$(seeds) || return
+    for place in $listed ${here.address}:${here.group_port}; do printf '%s\n' "$place" "$${place%:*}:"${here.group_port} "$${place%:*}:"${here.arbitrator_port}; done | sort -u
+  }
   client_port() {             # HOST PORT. Prints open or closed. A bare connection counts towards max_connect_errors
     said=$(mariadb-admin --no-defaults --connect-timeout=3 --protocol=tcp -h "$1" -P "$2" -u belay ping 2>&1)
     case $?$said in
@@ -158,9 +164,9 @@ before_run: |
     printf '%s\n' "$options" | grep -E '^--(loose.)?(skip.|transaction.)?read.only' | tail -n 1 | grep -qiE '^--(loose.)?(transaction.)?read.only(=(1|on|true))?$' && echo yes || echo no
   }
   all_stopped() {             # an operator or a reboot may have started a member since the checks
-    hosts=$(peers) || exit
-    for host in $hosts ${here.address}; do
-      if connects "$host" ${here.group_port}; then fail "Galera runs on $host again, so there would be two clusters. See belay status"; fi
+    places=$(group_places) || exit
+    for place in $places; do
+      if connects "$${place%:*}" "$${place##*:}"; then fail "Galera runs on $place again, so there would be two clusters. See belay status"; fi
     done
   }
   unsaved() {                 # the variables that SET GLOBAL has changed, and that the next start sets to another value

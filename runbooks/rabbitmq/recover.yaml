@@ -16,6 +16,11 @@ steps:
     use: common/check-lost
     with: { left: "${keep}", lost: "${lost}" }
 
+  stay_off:
+    for: { member: "${lost}" }
+    steps:
+      one: { use: common/check-wanted, with: { node: "${member}", unit: "${member.service}" } }
+
   dependents:
     for: { member: ["${keep}", "${lost}"] }
     steps:

@@ -19,6 +19,11 @@ steps:
     use: common/check-lost
     with: { left: "${left}", lost: "${lost}" }
 
+  stay_off:
+    for: { member: "${lost}" }
+    steps:
+      one: { use: common/check-wanted, with: { node: "${member}", unit: "${member.service}" } }
+
   dependents:
     for: { member: "${lost}" }
     steps:

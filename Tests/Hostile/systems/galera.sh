@@ -2117,3 +2117,34 @@ case_full_copy_that_would_delete_logs_in_the_data_directory() {
   says 'deletes the binary logs /var/lib/mysql/changes.*'
   on n3 'ls /var/lib/mysql/changes.000001'
 }
+
+case_client_options_that_cut_an_answer() {
+  start 0
+  as_root n1 'create table lab.archive (id int primary key); insert into lab.archive select seq from lab.seq_1_to_1000'
+  on n1 'systemctl stop mariadb && rm /var/lib/mysql/lab/archive.ibd && systemctl start mariadb'
+  on n1 'printf "[mysql]\nsafe-updates\nselect-limit=50\n" > /root/.my.cnf'
+  belay 4 diagnose lab
+  says lab.archive
+}
+
+case_arbitrator_at_another_port_and_a_service_that_wants_mariadb() {
+  start 0
+  local node
+  write_data
+  on n3 "printf '%s\n' '[Unit]' Wants=mariadb.service '[Service]' 'ExecStart=/bin/sleep 900' '[Install]' WantedBy=multi-user.target > /etc/systemd/system/shop.service
+    systemctl enable --now shop"
+  belay 4 remove-node n3 --yes
+  says 'shop.service would start mariadb'
+  on n2 "systemd-run -u arbitrator -p KillSignal=SIGINT garbd -g orders -a gcomm://$(address n1):4567 -o gmcast.listen_addr=tcp://0.0.0.0:4570"
+  eventually 30 prints 4 wsrep n1 cluster_size
+  for node in n3 n2 n1; do on $node "systemctl stop mariadb && sed -i -E '/^wsrep_cluster_address/ s|gcomm://|&$(address n2):4570,|' $config"; done
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'shop.service would start mariadb'
+  on n3 'systemctl disable shop'
+  belay 4 "${words[@]}" --yes
+  says 'at port 4570'
+  on n2 'systemctl stop arbitrator'
+  belay 0 "${words[@]}" --yes
+  is_whole 3
+}

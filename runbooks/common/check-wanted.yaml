@@ -1,0 +1,19 @@
+runbook: common/check-wanted
+summary: Check that a disabled database stays off after a reboot. systemd starts it for each enabled unit that wants it.
+inputs:
+  node: { type: node, help: the node on which belay disables it }
+  unit: { type: string, help: its systemd unit }
+
+steps:
+  alone:
+    diagnose: No other service on ${node} starts ${unit} at boot
+    at: ${node}
+    unreachable: skip
+    run: |
+      [ -d /run/systemd/system ] || exit 0
+      found=$(systemctl show -p WantedBy -p RequiredBy -p BoundBy -p UpheldBy -- ${unit}) || exit
+      for other in $(printf '%s\n' "$found" | cut -d = -f 2-); do
+        case $other in *.service) [ "$(systemctl is-enabled -- "$other" 2>/dev/null)" != enabled ] || echo "$other" ;; esac
+      done
+    expect: . == ""
+    otherwise: '"After a reboot, \(split("\n") | unique | join(", ")) would start \($inputs.unit) on \($here.name), although belay disables it. Disable that service, or take \($inputs.unit) out of its unit"'
