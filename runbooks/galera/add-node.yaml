@@ -12,6 +12,7 @@ steps:
     expect: $before.members | any(.healthy and .arbitrator != true)
     otherwise: '"No member is synced, so the new node cannot copy the data"'
     out:
+      has_majority: '[$before.members[] | select(.healthy)] | length > 1'    # also if the new node is killed
       todo: '"If a tool writes the configuration of MariaDB, add \($inputs.node.address) to wsrep_cluster_address there too"'
 
   donor: { use: galera/check-copy, with: { node: "${node}", empty: true } }
@@ -114,7 +115,13 @@ steps:
     idempotent: true
     rollback:
       effect: { remove: "${node}" }
-      run: systemctl disable --now ${node.service}
+      run: |
+        state=$(systemctl show -P ActiveState ${node.service}) && systemctl disable ${node.service} || exit
+        if [ ${steps.whole.has_majority} = true ] && [ "$state" != active ]; then
+          # belay: allow kill-hard because a joiner that hangs ignores SIGTERM, holds up all writes, and has only a copy
+          timeout 20 systemctl stop ${node.service} || systemctl kill -s KILL ${node.service}
+        fi
+        systemctl stop ${node.service}
 
   synced:
     verify: It is synced, and so are all others

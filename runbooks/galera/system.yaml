@@ -221,7 +221,7 @@ before_run: |
     cache=$(provider_option gcache.dir) && name=$(provider_option gcache.name) || exit
     case $name in /*) cache=$name ;; *) cache=$${cache:-.}/$${name:-galera.cache} ;; esac
     log=$(my_print_defaults --mysqld | grep -E '^--(skip.|disable.)?log.bin(=|$)' | tail -n 1 | sed -n 's/^--log.bin=//p')
-    for file in "$cache" "$log"; do
+    for file in "$cache" "$log" "$(setting pid.file | grep -v '^/run/mysqld/\|^/var/run/mysqld/')" "$(setting log.bin.index)"; do    # its unit makes /run/mysqld
       case $file in /*) runuser -u "$${user:-root}" -- test -w "$${file%/*}/" || fail "MariaDB would not start: it cannot write in $${file%/*}. Create that for the user $user" ;; esac
     done
     size=$(provider_option gcache.size | tail -n 1 | tr kmgt KMGT | grep -xE '[0-9]+[KMGT]?' | numfmt --from=iec)

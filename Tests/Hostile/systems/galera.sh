@@ -2148,3 +2148,24 @@ case_arbitrator_at_another_port_and_a_service_that_wants_mariadb() {
   belay 0 "${words[@]}" --yes
   is_whole 3
 }
+
+case_spare_that_gets_no_large_packets() {
+  start 1
+  on n3 "printf '[mysqld]\npid_file=/run/missing/mariadb.pid\n' >> $config"
+  belay 4 restart-node n3 --yes
+  says 'cannot write in /run/missing'
+  on n3 "sed -i /^pid_file/d $config"
+  on n4 "iptables -A INPUT -s $(address n2) -m length --length 1400:65535 -j DROP"
+  belay 4 add-node n4 --yes --set patience=60s
+  says 'get lost between n4 and n2'
+  on n4 'iptables -F INPUT'
+  belay 0 plan add-node n4
+}
+
+case_joiner_that_ignores_its_stop() {
+  start 1
+  drop_in n4 hangs "ExecStartPre=/bin/sh -c 'trap \"\" TERM; sleep 900'"
+  belay 5 add-node n4 --yes --set patience=45s
+  prints '' on n4 'pgrep -x sleep || true'
+  prints 3 member_count
+}
