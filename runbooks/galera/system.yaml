@@ -158,6 +158,21 @@ before_run: |
       connects "$${place%:*}" "$${place#*:}" || case $why in *refused*) ;; *) echo "$${place#*:}" ;; esac
     done
   }
+  check_packets() (           # ADDRESS NAME
+    [ "$(id -u)" = 0 ] || exit 0
+    type perl >/dev/null 2>&1 || fail "belay needs perl there, to try large packets"
+    size=$(perl -MSocket -e '$host = inet_aton($ARGV[0]) and socket(ICMP, PF_INET, SOCK_RAW, 1) and connect(ICMP, pack_sockaddr_in(0, $host)) or exit;
+      sub answers { my ($size, $tries) = @_;
+        for (1 .. $tries) { $number++;
+          $packet = pack("CCnnn x" . ($size - 28), 8, 0, 0, $$ & 65535, $number);
+          $sum = unpack("%32n*", $packet); $sum = ($sum & 65535) + ($sum >> 16) while $sum > 65535;
+          substr($packet, 2, 2) = pack("n", ~$sum & 65535); send(ICMP, $packet, 0);
+          for (1 .. 1000) { vec($ready = "", fileno ICMP, 1) = 1; select($ready, undef, undef, 0.7) > 0 or last;
+            defined recv(ICMP, $reply, 65536, 0) and unpack("x20 C", $reply) == 0 and substr($reply, 24, 4) eq substr($packet, 4, 4) and return 1 } } }
+      $mtu = unpack("i", getsockopt(ICMP, 0, 14)); $mtu = 9000 if $mtu > 9000;
+      print $mtu if answers(84, 2) and not answers($mtu, 4) and answers(84, 2)' "$1") || exit
+    [ -z "$size" ] || fail "packets of $size bytes get lost between" ${here.name} "and $2, so its start could stop all writes. Correct the MTU. If only ping is affected, name mtu in the variable may_differ of the inventory"
+  )
   resolve() { getent ahosts "$1" | awk '$2 == "STREAM" { print $1 }'; }
   read_only() {               # prints yes or no for the next start
     options=$(my_print_defaults --mysqld) || return
