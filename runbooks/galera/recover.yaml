@@ -93,7 +93,7 @@ steps:
   same_cluster:                             # a server that is killed during a change of the schema leaves zeros there
     diagnose: Compare the identifiers of their clusters
     expect: '[$steps.check_data.nodes[].cluster | select(test("[1-9a-f]"))] | unique | length <= 1'
-    otherwise: '"Their data is from different clusters: \([$steps.check_data.nodes[] | "\(.node) has \(.cluster)"] | join(", ")). After a recovery that has started one node, its data is the newest. Move the data of the others away, and name them as lost"'
+    otherwise: '"Their data is from different clusters: \([$steps.check_data.nodes[] | "\(.node) has \(.cluster)"] | join(", ")). belay cannot tell whose is newer. Choose one cluster. Move the data of the other nodes away, keep it, and name them as lost"'
 
   local_tables:                             # a full copy replaces them, and any start may need one
     diagnose: They have no tables that Galera does not replicate
