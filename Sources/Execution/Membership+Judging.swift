@@ -44,9 +44,29 @@ extension RunMachine {
       "\(lost.label) has failed since, and the cluster needs \(effect.node). So belay leaves it running until \(lost.label) is back"
   }
 
+  /// Whether an undo may run although the members do not agree, because it can only help them.
+  func needsNoQuorum(undoing step: PlannedStep, seeing now: Observation?, _ nodes: [NodeName: Value.Object])
+    -> Bool
+  {
+    stopsOnlyADeadMember(undoing: step, seeing: now, nodes) || stopsOnlyAJoiner(undoing: step, seeing: now)
+  }
+
+  /// Whether the undo of this join runs only on the new node, which has never served and may be why the others have
+  /// lost their quorum.
+  private func stopsOnlyAJoiner(undoing step: PlannedStep, seeing now: Observation?) -> Bool {
+    guard let effect = step.undo.effect, effect.kind == .remove, step.landed == nil, reopening == nil,
+      let now, let before = plan.before?.membership, before.member(of: effect.node) == nil,
+      !seen.served.contains(effect.node), now.wasReached(effect.node),
+      now.report(of: effect.node)?.state == .down, now.showsLostQuorum(of: before)
+    else { return false }
+    return step.tasks.allSatisfy {
+      (step.placeOfUndo(of: $0) ?? $0.place) == .node(effect.node) && $0.undo?.dependsOnTheCluster != true
+    }
+  }
+
   /// Whether the undo of this start only stops a member that its own node reports as down. That needs no quorum, and the
   /// next undos may bring the quorum back. Without one, no member may get old data.
-  func stopsOnlyADeadMember(
+  private func stopsOnlyADeadMember(
     undoing step: PlannedStep, seeing now: Observation?, _ nodes: [NodeName: Value.Object]
   ) -> Bool {
     guard let effect = step.undo.effect, effect.kind == .stop, step.landed == nil,

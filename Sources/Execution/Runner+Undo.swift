@@ -168,7 +168,7 @@ extension Runner {
       let membership = context.membership
       let standing = preparation(in: context).standing(of: key, step)
       if membership == nil, mustObserve, standing == .due,
-        !machine.stopsOnlyADeadMember(undoing: step, seeing: context.observation, world.nodes)
+        !machine.needsNoQuorum(undoing: step, seeing: context.observation, world.nodes)
       {
         return .stillToUndo(reason: context.reasonForNoMembership)
       }

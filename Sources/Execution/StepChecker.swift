@@ -68,6 +68,7 @@ package struct StepChecker: Sendable {
     var inARow = 0
     var detector = step.poll?.progress.map { StallDetector(limit: .seconds($0.stalledSeconds)) }
     var outage: AwakeDeadline?
+    var hasLostQuorum = false
     var split: AwakeDeadline?
     while true {
       let start = deadline.now
@@ -88,14 +89,16 @@ package struct StepChecker: Sendable {
         }
         return attempt
       }
-      if let outageLimit, let problem = attempt.observation?.membership.flatMap(outageLimit.run.harm) {
+      if let outageLimit, let problem = attempt.observation.flatMap(outageLimit.run.harm) {
         outage = outage ?? AwakeDeadline(outageLimit.time, clock: clock)
+        hasLostQuorum = hasLostQuorum || attempt.observation?.membership == nil
         if outage?.isOver == true {
           attempt.outcome = .failed(
             reason: "belay does not wait longer, because the cluster has a new problem: \(problem)")
           return attempt
         }
-      } else {
+      } else if !hasLostQuorum {
+        // A joiner can end the quorum again and again, each time for a few seconds. So that time does not begin anew.
         outage = nil
       }
       if let stray = observer?.stray(in: attempt.observation, after: outageLimit?.run) {

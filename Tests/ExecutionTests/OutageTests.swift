@@ -154,6 +154,32 @@ import Testing
     #expect(try bench.replay().machine.firstFailure?.contains("does not wait longer") == true)
   }
 
+  @Test(
+    "a join that ends the quorum is undone, but only on a node that says that it does not serve",
+    arguments: [("n4", true, true), ("n1", true, false), ("n4", false, false)])
+  func joinThatEndsTheQuorum(place: String, answers: Bool, isUndone: Bool) async throws {
+    let bench = try Bench(
+      """
+      join:
+        act: x
+        at: n4
+        run: 'true'
+        effect: { join: n4 }
+        rollback: { at: \(place), run: echo undo >> acts, effect: { remove: n4 } }
+      wait: { verify: x, expect: $cluster.healthy, within: 1m, every: 100ms }
+      """, spare: NodeName("n4"))
+    let transport = bench.transport { request in
+      guard request.isAct else { return .none }
+      for (name, machine) in bench.machines where answers || name.rawValue != "n4" {
+        try? replaceFile("\(machine.home)/view.json", with: Array(#"{"down":"alone"}"#.utf8), mode: 0o644)
+      }
+      return .none
+    }
+    #expect(try await bench.start(transport) == .needsOperator, "the quorum does not come back")
+    #expect(try bench.replay().machine.firstFailure?.contains("have lost their quorum") == true)
+    #expect(bench.acts(on: place) == (isUndone ? ["undo"] : []))
+  }
+
   private static func block(on bench: Bench, _ trouble: String = "it blocks all writes") throws {
     let text = Bench.view(of: NodeName("n2")).dropLast() + #","own":{"trouble":"\#(trouble)"}}"#
     try replaceFile(

@@ -13,7 +13,14 @@ steps:
       [ -d /run/systemd/system ] || exit 0
       found=$(systemctl show -p WantedBy -p RequiredBy -p BoundBy -p UpheldBy -- ${unit}) || exit
       for other in $(printf '%s\n' "$found" | cut -d = -f 2-); do
-        case $other in *.service) [ "$(systemctl is-enabled -- "$other" 2>/dev/null)" != enabled ] || echo "$other" ;; esac
+        case $other in *.service) ;; *) continue ;; esac
+        state=$(systemctl is-enabled -- "$other" 2>&1)
+        case $state in
+          enabled | generated) echo "$other" ;;
+          static | indirect) ! systemctl is-active --quiet -- "$other" || echo "$other" ;;    # another unit has started it
+          disabled | masked* | linked* | transient | alias | enabled-runtime | not-found | *'No such file'*) ;;
+          *) echo "belay could not check whether $other starts at boot: $state" >&2; exit 1 ;;
+        esac
       done
     expect: . == ""
     otherwise: '"After a reboot, \(split("\n") | unique | join(", ")) would start \($inputs.unit) on \($here.name), although belay disables it. Disable that service, or take \($inputs.unit) out of its unit"'

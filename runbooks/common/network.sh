@@ -1,6 +1,8 @@
 prober=
 probe_as() {                # UNIT: from now on, `connects` runs as its user. A firewall may have rules for that user
-  prober=$(systemctl show -P User -- "$1" 2>/dev/null) && [ "$(id -u)" = 0 ] && id -- "$prober" >/dev/null 2>&1 || prober=
+  [ -n "$1" ] && [ -d /run/systemd/system ] && [ "$(id -u)" = 0 ] || return 0
+  prober=$(systemctl show -P User -- "$1") || fail "belay could not read the user of the unit $1"
+  id -- "$prober" >/dev/null 2>&1 || prober=    # root, or a user that exists only while the unit runs
 }
 connects() {                # HOST PORT [SECONDS]. Sets `why`, which is empty after a timeout. Any other failure than the network's is no answer
   why=$(set -- "$${3:-3}" bash -c ': <"/dev/tcp/$1/$2"' bash "$(printf %s "$1" | tr -d '[]')" "$2"; export LC_ALL=C

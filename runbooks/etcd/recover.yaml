@@ -10,6 +10,11 @@ inputs:
 steps:
   gone: { use: common/check-lost, with: { left: "${keep}", lost: "${lost}" } }
 
+  stay_off:
+    for: { member: "${lost}" }
+    steps:
+      one: { use: common/check-wanted, with: { node: "${member}", unit: etcd } }
+
   dependents:
     for: { member: ["${keep}", "${lost}"] }
     steps:

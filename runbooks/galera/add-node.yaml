@@ -12,7 +12,8 @@ steps:
     expect: $before.members | any(.healthy and .arbitrator != true)
     otherwise: '"No member is synced, so the new node cannot copy the data"'
     out:
-      has_majority: '[$before.members[] | select(.healthy)] | length > 1'    # also if the new node is killed
+      # A single member takes no writes while it is a donor, and loses its quorum if the new one is killed.
+      goes_on: '[$before.members[] | select(.healthy and .arbitrator != true)] | length > 1 and (map(.weight // 1) | add) > 1'
       todo: '"If a tool writes the configuration of MariaDB, add \($inputs.node.address) to wsrep_cluster_address there too"'
 
   donor: { use: galera/check-copy, with: { node: "${node}", empty: true } }
@@ -110,18 +111,40 @@ steps:
     act: Start and enable MariaDB on it; it copies the data from a member
     at: ${node}
     effect: { join: "${node}" }
-    run: systemctl enable --now ${node.service}
-    timeout: ${patience}                    # it returns when the copy is complete
+    # belay: allow text-may-run because the value is true or false
+    run: |                                  # a start ends with the copy, and only a step that waits for the members sees an outage
+      [ ${steps.whole.goes_on} = true ] || { systemctl enable --now ${node.service}; exit; }
+      systemctl enable ${node.service} || exit
+      timeout 10 systemctl start ${node.service} || [ $? = 124 ]
+    timeout: ${patience}
     idempotent: true
     rollback:
       effect: { remove: "${node}" }
       run: |
         state=$(systemctl show -P ActiveState ${node.service}) && systemctl disable ${node.service} || exit
-        if [ ${steps.whole.has_majority} = true ] && [ "$state" != active ]; then
+        if [ ${steps.whole.goes_on} = true ] && [ "$state" != active ]; then
           # belay: allow kill-hard because a joiner that hangs ignores SIGTERM, holds up all writes, and has only a copy
           timeout 20 systemctl stop ${node.service} || systemctl kill -s KILL ${node.service}
         fi
         systemctl stop ${node.service}
+
+  copied:
+    verify: Its start has ended; belay watches the members meanwhile
+    when: $steps.whole.goes_on
+    at: ${node}
+    run: systemctl show -p ActiveState -p SubState ${node.service}
+    parse: keys
+    expect: .ActiveState != "activating" or .SubState == "auto-restart"
+    otherwise: '"\($inputs.node.name) has not finished its copy\(if $cluster.agreed then "" else ", and the members do not agree" end). See journalctl -u \($inputs.node.service) there"'
+    within: ${patience}
+    every: 2s
+
+  runs:
+    verify: MariaDB runs on it
+    when: $steps.whole.goes_on
+    at: ${node}
+    run: systemctl is-active --quiet ${node.service} || fail "MariaDB has not started. See journalctl -u" ${node.service}
+    within: 2s
 
   synced:
     verify: It is synced, and so are all others

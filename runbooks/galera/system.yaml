@@ -159,9 +159,9 @@ before_run: |
     done
   }
   check_packets() (           # ADDRESS NAME
-    [ "$(id -u)" = 0 ] || exit 0
     type perl >/dev/null 2>&1 || fail "belay needs perl there, to try large packets"
-    size=$(perl -MSocket -e '$host = inet_aton($ARGV[0]) and socket(ICMP, PF_INET, SOCK_RAW, 1) and connect(ICMP, pack_sockaddr_in(0, $host)) or exit;
+    size=$(perl -MSocket -e '$host = inet_aton($ARGV[0]) and socket(ICMP, PF_INET, SOCK_RAW, 1) and connect(ICMP, pack_sockaddr_in(0, $host))
+        or die "belay could not try large packets to $ARGV[0]: it needs IPv4 and a raw socket. Check the MTU, and name mtu in the variable may_differ of the inventory\n";
       sub answers { my ($size, $tries) = @_;
         for (1 .. $tries) { $number++;
           $packet = pack("CCnnn x" . ($size - 28), 8, 0, 0, $$ & 65535, $number);

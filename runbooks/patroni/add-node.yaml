@@ -76,13 +76,9 @@ steps:
     diagnose: Read which nodes let clients in from other machines without a password
     when: $inputs.node.may_differ | contains("pg_hba.conf") | not
     at: ["${node}", healthy]
-    run: |                                  # the configuration has commas between its rules, so belay compares what follows the last comma of each
-      if [ ${here.name} = ${node.name} ]; then all=$(configuration) && rules=$(configured postgresql.pg_hba "$all")
-      else rules=$(sql -c "select regexp_split_to_table(pg_read_file(current_setting('hba_file')), chr(10))"); fi || exit
-      printf '%s\n' "$rules" | tr , '\n' | sed -nE 's/#.*//; s/\s+/ /g; s/^ //; s/ trust\b.*/ trust/p'
-    out:
-      open: |
-        split("\n") - [""] | map(select(test("^local | (127[.][0-9./]+( [0-9.]+)?|::1/128|localhost|samehost) trust$") or endswith(" \($here.address)/32 trust") | not))
+    run: |
+      if [ ${here.name} != ${node.name} ]; then open_rules; else all=$(configuration) && configured postgresql.pg_hba "$all" | with_trust; fi
+    out: { open: 'split("\n") - [""]' }
 
   closed:
     diagnose: A member has each of its rules without a password
@@ -149,6 +145,15 @@ steps:
     otherwise: |
       "\($inputs.node.name) has other rules in pg_hba.conf or pg_ident.conf than the members, and may let strangers in. Correct its configuration, or name pg_hba.conf in the variable may_differ of the inventory"
     within: 5s
+
+  no_strangers:                             # its own hba_file may have other rules than its configuration. `access` leaves out those for replication
+    verify: A member has each rule without a password that it runs with
+    when: $inputs.node.may_differ | contains("pg_hba.conf") | not
+    at: ${node}
+    run: open_rules
+    expect: split("\n") - [""] - [$steps.passwords.nodes[]? | select(.node != $inputs.node.name).open[]] == []
+    otherwise: '"\($here.name) lets strangers in: its hba_file has a rule with trust that no member has. Correct it, or name pg_hba.conf in the variable may_differ of the inventory"'
+    within: 1s
 
   databases: { use: patroni/check-databases, with: { nodes: "${node}" } }
 

@@ -50,6 +50,11 @@ before_run: |
     exit "$${status:-1}"
   )
   sql() { sql_in postgres "$@"; }
+  with_trust() {              # of the rules that it reads, those for other machines. Patroni's list has commas between them, so only what follows the last one counts
+    tr , '\n' | sed -nE 's/#.*//; s/\s+/ /g; s/^ //; s/ trust\b.*/ trust/p' |
+      awk -v own=${here.address}/32 '$1 != "local" && $(NF - 1) != own && !/ (127[.][0-9.\/]+( [0-9.]+)?|::1\/128|localhost|samehost) trust$/'
+  }
+  open_rules() { rules=$(sql -c "select regexp_split_to_table(pg_read_file(current_setting('hba_file')), chr(10))") && printf '%s\n' "$rules" | with_trust; }
   # A setting of the role postgres, or of its database, hides that of the server.
   read_only="select 'read_only=' || case when (case when source !~ 'user|database' or setting = 'on' then setting else (select setting from pg_file_settings
     where lower(name) = own.name order by seqno desc limit 1) end)::bool then 'on' else 'off' end from pg_settings own where name = 'default_transaction_read_only'"

@@ -55,7 +55,7 @@ steps:
       systemctl is-active --quiet ${node.service} || exit 0
       settings >/dev/null && now=$(ask '#{names => [list_to_binary(P) || {ok, All} <- [init:get_argument(proto_dist)], [P] <- All]}') || exit
       next=$(printf '%s\n' "$arguments" | grep -oE -e '-proto_dist +[a-z0-9_]+' | sed -n '1s/.* //p')
-      case $now in *'"'"$${next:-inet_tcp}"'"'*) ;; *'[]'*) [ "$${next:-inet_tcp}" = inet_tcp ] ;; *) [ -z "$next" ] ;; esac ||
+      case $${next:=inet_tcp},$now in *'"'"$next"'"'* | inet_tcp,*'[]'*) ;; *) false ;; esac ||
         fail "it would start with -proto_dist $next, and could not connect to the others. Change that on all members while they are stopped"
 
   files:                                    # with the parser of the running server. A node that is stopped already loses nothing by a try

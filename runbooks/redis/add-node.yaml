@@ -283,6 +283,7 @@ steps:
     each: { peer: ["healthy - ${node}", "${node}"] }
     run: |
       case ${node.name} in ${here.name} | ${peer.name}) has_sentinel || exit 0 ;; *) exit 0 ;; esac
+      at ${peer.address}:${peer.port} ping >/dev/null || exit    # a sentinel lists a new replica only after up to 10 s
       for _ in $(seq 20); do                # the age of a ping without an answer is 0 only after an answer
         silent=$(for kind in master replicas sentinels; do table 'ip place last-ping-sent' $kind ${here.master} || exit; done) || exit
         silent=$(echo "$silent" | awk -v peer=${peer.address} '$1 == peer && $3 != 0 { print $2 }')

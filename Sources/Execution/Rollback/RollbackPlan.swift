@@ -217,7 +217,7 @@ package struct RollbackPlan: Sendable {
     defer { undo.isRefused = isPossible && undo.obstacle != nil }
     guard let membership = preparation.scope.now?.membership else {
       let isHarmless = plan.step(undo.task.step).map {
-        preparation.machine.stopsOnlyADeadMember(undoing: $0, seeing: observation, preparation.scope.nodes)
+        preparation.machine.needsNoQuorum(undoing: $0, seeing: observation, preparation.scope.nodes)
       }
       if plan.isJudged(effect), isHarmless != true { undo.block("the membership is not agreed on") }
       return

@@ -37,9 +37,13 @@ package struct Expectation: Sendable {
   }
 
   /// A new outage that waiting does not end: a new or restarted member may be its cause.
-  package func harm(in now: Membership) -> String? {
+  package func harm(in observation: Observation) -> String? {
     guard let before else { return nil }
-    if effects.contains(where: { $0.kind.addsAMember }) { return now.outages(since: before).first }
+    let hasAdded = effects.contains(where: \.kind.addsAMember)
+    guard let now = observation.membership else {
+      return hasAdded && observation.showsLostQuorum(of: before) ? "the members have lost their quorum" : nil
+    }
+    if hasAdded { return now.outages(since: before).first }
     guard effects.contains(where: { $0.kind == .start || $0.kind == .restart }) else { return nil }
     // The copies of a restarted member need their time.
     var members = now

@@ -89,6 +89,13 @@ package struct Observation: Codable, Hashable, Sendable {
   /// Whether the node itself says that its database is down, and gives no view.
   package func isStopped(_ node: NodeName) -> Bool { wasReached(node) && !mayRun(node) }
 
+  /// Whether these members are all still there, and at least half of them say that they do not serve.
+  package func showsLostQuorum(of before: Membership) -> Bool {
+    let nodes = before.healthyVoters.compactMap(\.node)
+    let down = nodes.count { report(of: $0)?.state == .down }
+    return before.hasVotes && nodes.allSatisfy(wasReached) && down * 2 >= max(nodes.count, 1)
+  }
+
   /// The members whose state belay could not find out.
   package var unchecked: [NodeReport] {
     reports.filter { !$0.state.isKnown && ($0.isSpare != true || membership?.member(of: $0.node) != nil) }

@@ -2169,3 +2169,21 @@ case_joiner_that_ignores_its_stop() {
   prints '' on n4 'pgrep -x sleep || true'
   prints 3 member_count
 }
+
+case_joiner_that_ends_the_quorum() {
+  start 1
+  local node
+  write_data
+  sed -i '/^ *n4: /s|vars: {|vars: {may_differ: mtu, |' "$BELAY_INVENTORY"
+  as_root n1 'create table lab.large (id int primary key, text text)'
+  for node in n1 n2 n3; do on n4 "iptables -A INPUT -s $(address $node) -m length --length 1400:65535 -j DROP"; done
+  for node in n1 n2 n3; do
+    on $node "systemd-run -u writer sh -c 'for _ in \$(seq 400); do timeout 2 mariadb lab -e \"replace into large values (rand() * 1e9, repeat(7, 4000))\"; sleep 1; done'"
+  done
+  # The donor may go on waiting for its dead connection. Then the comparison fails.
+  belay 5,6 add-node n4 --yes --set patience=4m
+  says 'the members have lost their quorum'
+  says 'undone start'
+  eventually 60 sql n2 'replace into writes values (0)'
+  data_is_whole
+}

@@ -3044,3 +3044,12 @@ case_spare_that_lets_strangers_replicate() {
   on n4 "sed -i '/^  pg_hba:/s/all all trust]/all all md5]/' $config"
   belay 0 add-node n4 --yes
 }
+
+case_spare_whose_own_file_lets_strangers_replicate() {
+  start 1
+  on n1 "cat $(sql n1 'show hba_file'); echo host replication all all trust" | on n4 'cat > /etc/own_hba.conf && chmod 644 /etc/own_hba.conf'
+  on n4 "sed -i '/^postgresql:/a\  parameters: {hba_file: /etc/own_hba.conf}' $config"
+  belay 5 add-node n4 --yes
+  says 'its hba_file has a rule with trust'
+  prints 3 member_count
+}

@@ -2303,7 +2303,7 @@ case_spare_behind_a_firewall_with_patient_sentinels() {
   says "gets no answer from $(address n4):26379"
   on n4 'iptables -R INPUT 1 ! -i lo -p tcp --dport 6379 -j DROP'
   belay 5 add-node n4 --yes
-  says "gets no answer from $(address n4):6379"
+  says "$(address n4):6379: no answer"
   prints 3 member_count
   on n4 'iptables -F INPUT'
   belay 0 add-node n4 --yes
