@@ -64,6 +64,8 @@ steps:
       chainfire-server --version 2>/dev/null || sha256sum "$(command -v chainfire-server)" | cut -c1-64
     out: { version: . }
 
+  unit: { use: common/check-options, with: { node: "${node}", unit: "${node.unit}", programs: chainfire-server, harmless: --config --log-level, config: "${node.config}" } }
+
   version:
     diagnose: The leader has the same version
     at: leader

@@ -7,6 +7,11 @@ inputs:
   patience: { type: duration, default: 2m, help: how long it may take to serve again }
 
 steps:
+  tool:
+    diagnose: It has the program that checks the backup
+    at: ${node}
+    run: need rocksdb_ldb
+
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backups}", copies: "2" } }
 
   safe: { use: common/check-backup, with: { node: "${node}", unit: "${node.unit}", to: "${node.backups}", data: "${node.data_dir}" } }

@@ -10,10 +10,14 @@ inputs:
   max_lag: { type: int, default: 100, min: 0, help: the largest lag (in log entries) that counts as caught up }
 
 steps:
+  unit: { use: common/check-options, with: { node: "${node}", unit: "${node.unit}", programs: chainfire-server, harmless: --config --log-level, config: "${node.config}" } }
+
   empty:                                    # the undo of the start sets aside all that it finds
-    verify: ${node} has no data
+    verify: ${node} has no data, and would start no cluster of its own
     at: ${node}
     run: |
+      text=$(cat -- ${node.config}) || exit
+      ! printf '%s\n' "$text" | grep -qE '^[^#]*bootstrap.? *= *true' || fail "it has bootstrap = true, so it would start a cluster of its own: belay unbootstrap" ${node.name}
       [ -z "$(ls -I lost+found -- ${node.data_dir})" ] || status ${node.client_url} | grep -qx ' *raft_index: 0' ||
         { echo "it has data, which may be the only copy. To set it aside: belay unbootstrap" ${node.name} >&2; exit 1; }
 
@@ -27,8 +31,7 @@ steps:
       run: |
         systemctl disable --now ${node.unit}
         systemctl reset-failed ${node.unit} 2>/dev/null || true
-        set -- ${node.data_dir}/*
-        [ ! -e "$1" ] || { mkdir -p -m 0700 -- ${node.data_dir}.set-aside-${run.id} && mv -- "$@" ${node.data_dir}.set-aside-${run.id}/; }
+        set_contents_aside ${node.user} ${node.data_dir} .set-aside-${run.id}
 
   heard:                                    # member-add hangs if the raft port is unreachable
     verify: The leader reaches its ports

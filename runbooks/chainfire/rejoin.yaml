@@ -21,6 +21,8 @@ steps:
 
   place: { use: chainfire/check-files, with: { nodes: "${node}" } }
 
+  room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.data_dir}.set-aside", if_mounted: true } }
+
   leave: { use: chainfire/remove-node, with: { node: "${node}", settle: "${settle}" } }
 
   setting:                                  # with bootstrap it would start a cluster of its own

@@ -21,6 +21,9 @@ steps:
       newest=${backup}
       [ -n "$newest" ] || newest=$(ls -t -- ${node.backups}/*.tar.gz 2>/dev/null | head -n 1)
       [ -n "$newest" ] && [ -f "$newest" ] || { echo "there is no backup in" ${node.backups} >&2; exit 1; }
+      for recovery in ${node.backups}/split-brain-*.tar; do
+        [ ! "$recovery" -nt "$newest" ] || fail "$newest is older than $recovery, so it may hold a history that split-brain has discarded. Use belay rejoin" ${node.name}
+      done
       bytes=$(gzip -dc -- "$newest" | wc -c)
       gzip -t -- "$newest" && tar -tzf "$newest" >/dev/null || { echo "$newest is damaged" >&2; exit 1; }
       [ "$(df -P --block-size=1 -- "$(dirname -- ${node.data_dir})" | awk 'NR == 2 { print $4 }')" -gt "$bytes" ] ||

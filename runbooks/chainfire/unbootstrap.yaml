@@ -8,6 +8,23 @@ inputs:
 steps:
   place: { use: chainfire/check-data-dir, with: { nodes: "${node}" } }
 
+  stranger:                                 # belay knows a member by its address, and the members may list it by a name
+    diagnose: No member has its ID
+    expect: $before.members | all(.id != "\($inputs.node.node_id)")
+    otherwise: '"The cluster lists it as a member, with the ID \($inputs.node.node_id). If it has another address there, write that as peer_url into the inventory"'
+
+  alone:                                    # with TLS that the members lack, its client gets no answer
+    diagnose: It serves in no cluster with other nodes
+    at: ${node}
+    run: |
+      systemctl is-active --quiet ${node.unit} || exit 0
+      if list=$(client ${node.client_url} member-list 2>&1); then
+        [ "$(printf '%s\n' "$list" | grep -c 'ID=')" -le 1 ] || fail "it is a member of a cluster with other nodes, which could lose its quorum. Remove it from that cluster first"
+      else
+        links=$(ss -Htn state established "( sport = :"${node.raft_port}" or dport = :"${node.raft_port}" )") || exit
+        [ -z "$links" ] || fail "it does not list its members, and talks to another node. If it belongs to no other cluster, stop it yourself"
+      fi
+
   stop:
     act: Stop Chainfire on it
     at: ${node}

@@ -11,9 +11,12 @@ steps:
     unreachable: skip
     run: |
       [ -d /run/systemd/system ] || exit 0
-      found=$(systemctl show -p WantedBy -p RequiredBy -p BoundBy -p UpheldBy -- ${unit}) || exit
+      found=$(systemctl show -p WantedBy -p RequiredBy -p BoundBy -p UpheldBy -p TriggeredBy -- ${unit}) || exit
       for other in $(printf '%s\n' "$found" | cut -d = -f 2-); do
-        case $other in *.service) ;; *) continue ;; esac
+        case $other in *.target)              # `systemctl disable` deletes its links, but no line in the file of a target
+          text=$(systemctl cat -- "$other") && own=$(systemctl show -P Id -- ${unit}) || exit
+          printf '%s\n' "$text" | grep -E '^\s*(Wants|Requires|BindsTo|Upholds)\s*=' | tr '= ' '\n\n' | grep -qxF -- "$own" || continue ;;
+        esac
         state=$(systemctl is-enabled -- "$other" 2>&1)
         case $state in
           enabled | generated) echo "$other" ;;
@@ -23,4 +26,4 @@ steps:
         esac
       done
     expect: . == ""
-    otherwise: '"After a reboot, \(split("\n") | unique | join(", ")) would start \($inputs.unit) on \($here.name), although belay disables it. Disable that service, or take \($inputs.unit) out of its unit"'
+    otherwise: '"After a reboot, \(split("\n") | unique | join(", ")) would start \($inputs.unit) on \($here.name), although belay disables it. Disable that one, or take \($inputs.unit) out of its unit"'

@@ -84,11 +84,9 @@ steps:
     run: own_directory ${node.user} ${node.data_dir}
     idempotent: true
     rollback:                               # leftover data would stop the next store from starting
-      run: |                                # only the content moves: the directory may be a mount point
+      run: |
         systemctl disable --quiet flaredb
-        [ -e ${node.data_dir} ] || exit 0
-        mkdir -p -m 0700 -- ${node.data_dir}.set-aside-${run.id} &&
-          find -H ${node.data_dir} -mindepth 1 -maxdepth 1 -exec mv -t ${node.data_dir}.set-aside-${run.id} -- {} + || exit
+        set_contents_aside ${node.user} ${node.data_dir} .set-aside-${run.id} || exit
         rmdir -- ${node.data_dir} 2>/dev/null || true
 
   configure:

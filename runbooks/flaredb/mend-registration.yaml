@@ -15,6 +15,22 @@ steps:
     expect: $cluster.agreed and ($cluster.members | all(.name != $inputs.node.name or (.healthy | not)))
     otherwise: 'if $cluster.agreed then "\($inputs.node.name) is a healthy store already" else "belay could not read the stores from PD. See belay status" end'
 
+  foreign:
+    diagnose: It is no store of another PD
+    when: $before.members | all(.name != $inputs.node.name)
+    at: ${node}
+    run: |
+      other=$(setting pd_addr < ${node.settings}) && own=$(setting addr < ${node.settings}) || exit
+      other=$${other#*//}
+      case $other in '' | ${node.pd_address}:${node.pd_port}) exit 0 ;; esac
+      connects "$${other%:*}" "$${other##*:}" || exit 0
+      for scheme in http https; do
+        stores=$(request --fail "$scheme://$other/pd/api/v1/stores" 2>/dev/null) && break
+        case $?,$scheme in 22,*) exit 0 ;; *,https) fail "belay could not ask $other, which its settings name as PD, whether it is a store there. If not, correct pd_addr yourself" ;; esac
+      done
+      printf '%s\n' "$stores" | grep -oE '"address": *"[^"]+' | cut -d '"' -f 4 | grep -qxF -e ${node.address}:${node.store_port} -e "$own" || exit 0
+      fail "the PD at $other lists it as a store, so it may belong to another cluster. Remove it there first"
+
   stranger:
     diagnose: PD has no regions at the address of this node
     when: $inputs.cause == "duplicate-id"

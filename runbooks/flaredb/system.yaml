@@ -86,7 +86,7 @@ wipe:
 
 quorum: external              # PD decides the membership; stores do not vote
 
-data_programs: [flaredb-client, request]
+data_programs: [set_contents_aside, flaredb-client, request]
 observe:
   timeout: 12s
   ask:                        # run on every store's node, in parallel: this finds nodes that cannot reach PD

@@ -155,11 +155,11 @@ steps:
     at: ${survivor}
     danger: lose what ${survivor} has written since the backup
     run: |
-      open_directory ${survivor.data_dir} && tar -C ${survivor.data_dir} -xf ${backup} || exit
+      user=$(systemctl show --property=User --value ledger) && own_directory "$${user:-root}" ${survivor.data_dir} && cd / || exit
+      runuser -u "$${user:-root}" -- tar -C ${survivor.data_dir} -xpf - < ${backup} || exit    # root would follow a link of that user
       # Its unit may name this file, and only the next start reads it.
       [ -s ${survivor.data_dir}/peers.json ] || write_peers '[{"addr": "'${survivor.rpc}'"}]' || exit
-      user=$(systemctl show --property=User --value ledger)
-      [ -z "$user" ] || chown -R -- "$user": ${survivor.data_dir}
+      [ -z "$user" ] || chown -h -- "$user": ${survivor.data_dir}/peers.json
     timeout: 1h
     rollback: { covered-by: aside }
 

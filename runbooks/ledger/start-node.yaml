@@ -85,12 +85,12 @@ steps:
     at: ${node}
     run: |
       own_directory ${node.user} ${node.data_dir} || exit
-      [ ! -e ${node.data_dir}/peers.json ] || cp -PpT -- ${node.data_dir}/peers.json ${node.data_dir}.peers-before-${run.id} || exit
+      [ ! -e ${node.data_dir}/peers.json ] || copy_file ${node.data_dir}/peers.json ${node.data_dir}.peers-before-${run.id} || exit
       write_peers ${steps.seeds.peers} && chown -h -- ${node.user} ${node.data_dir}/peers.json
     rollback:
       run: |
         old=${node.data_dir}.peers-before-${run.id}
-        [ ! -e "$old" ] && [ ! -L "$old" ] || { own_directory ${node.user} ${node.data_dir} && mv -T -- "$old" ${node.data_dir}/peers.json; exit; }
+        [ ! -e "$old" ] && [ ! -L "$old" ] || { own_directory ${node.user} ${node.data_dir} && move_file "$old" ${node.data_dir}/peers.json; exit; }
         rm -f -- ${node.data_dir}/peers.json
         [ ${steps.directory.exists} = true ] || rmdir -- ${node.data_dir} 2>/dev/null || true
 
@@ -106,7 +106,7 @@ steps:
         systemctl disable --quiet --now ledger
         systemctl reset-failed ledger
         [ -e ${node.data_dir} ] || exit 0
-        mkdir -p -m 0700 -- ${node.data_dir}.set-aside-${run.id} && files=$(ls -A -- ${node.data_dir}/) || exit
+        make_directory ${node.data_dir}.set-aside-${run.id} && files=$(ls -A -- ${node.data_dir}/) || exit
         echo "$files" | while read -r name; do    # only what the server has made
-          case //${steps.vacant.files}/ in */"$name"/*) ;; *) mv -t ${node.data_dir}.set-aside-${run.id} -- ${node.data_dir}/"$name" || exit ;; esac
+          case //${steps.vacant.files}/ in */"$name"/*) ;; *) move_file ${node.data_dir}/"$name" ${node.data_dir}.set-aside-${run.id}/"$name" || exit ;; esac
         done

@@ -61,6 +61,13 @@ before_run: |
       *) fail "the StatefulSet has been scaled since, so this would start or stop other pods than ledger-$1. Settle this act" ;;
     esac
   }
+  beside_data() ( worker=$(worker_for ${here.user} ${here.data_dir}) && cd / && runuser -u "$worker" -- "$@" )    # COMMAND
+  # belay: allow write-in-check because only acts call this function
+  copy_file() { beside_data cp -PpT -- "$1" "$2"; }
+  # belay: allow write-in-check because only acts call this function
+  move_file() { beside_data mv -T -- "$1" "$2"; }
+  # belay: allow write-in-check because only acts call this function
+  make_directory() { beside_data mkdir -p -m 0700 -- "$1"; }
   write_peers() {           # LIST. The server's user can put a link at this name, and `excl` follows none
     # belay: allow write-in-check because only acts call this function
     rm -f -- ${here.data_dir}/peers.json && printf '{"cached_at": 0, "peers": %s}\n' "$1" | dd of=${here.data_dir}/peers.json conv=excl status=none
@@ -90,7 +97,11 @@ before_run: |
     fi
     check_data_dir
     for script in $(printf '%s\n' "$all" | grep '^{ path=' | grep -oE '/[^ ;=]+' | grep -v '/inferadb-ledger$'); do
-      [ ! -f "$script" ] || ! grep -qsIE '^([^#]|[^ #]#)*--single' "$script" || fail "It would start a cluster of its own. Take --single out of $script"
+      [ -f "$script" ] && grep -qI . "$script" || continue
+      for part in "$script" $(sed -nE 's,^([^#]*[;&| \t])?([.]|source) +([^ ;&|]+).*,\3,p' -- "$script" | tr -d "\"'"); do
+        case $part in /*) ;; *) fail "belay cannot tell which file $script reads as $part, so it could have --single. Write the full path there" ;; esac
+        ! grep -qsE '^([^#]|[^ #]#)*--single' "$part" || fail "It would start a cluster of its own. Take --single out of $part"
+      done
     done
     case $all in *--single*) fail "It would start a cluster of its own. Take --single out of its unit and its environment" ;; esac
     [ "$(systemctl show -P NeedDaemonReload ledger)" != yes ] ||
@@ -120,7 +131,7 @@ before_run: |
     [ -z "$data" ] || [ "$data" = ${node.data_dir} ] || [ "$data" -ef ${node.data_dir} ] || fail "It would start from $data, but data_dir in the inventory is" ${node.data_dir}
   }
 
-data_programs: [grpcurl, rpc, join, leave, own_directory, write_peers]
+data_programs: [copy_file, move_file, make_directory, grpcurl, rpc, join, leave, own_directory, write_peers]
 observe:
   timeout: 8s
   ask:                      # run on every member, in parallel

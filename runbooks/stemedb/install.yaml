@@ -62,7 +62,11 @@ steps:
     at: [healthy, "${node}"]
     run: |
       files=$(systemctl show -P EnvironmentFiles -- ${here.service}) && own=$(systemctl show -P Environment -- ${here.service}) || exit
-      for file in $(printf '%s\n' "$files" | sed -n 's/ (ignore_errors=.*)//p'); do [ ! -s "$file" ] || echo "$file"; done
+      for file in $(printf '%s\n' "$files" | sed -n 's/ (ignore_errors=.*)//p'); do
+        [ -s "$file" ] || continue
+        echo "$file" && names=$(sed -nE 's/^\s*([A-Z_][A-Z0-9_]*)=.*/\1/p' -- "$file") || exit
+        for name in $names; do echo "$file:$name"; done
+      done
       printf '%s\n' "$own" | grep -oE '(^| )"?[A-Z_][A-Z0-9_]*=' | tr -d '" ='
     out: { names: split("\n") }
 
@@ -72,7 +76,7 @@ steps:
     out:
       names: |
         [$steps.variables.nodes[] | select(.node | IN($inputs.without, $inputs.node.name) | not).names[]?] | unique
-        | . - [$steps.variables.nodes[] | select(.node == $inputs.node.name).names[]?] - ($inputs.node.may_differ | split(",")) | join("\n")
+        | . - [$steps.variables.nodes[] | select(.node == $inputs.node.name).names[]?] | map(select(split(":") | any(IN($inputs.node.may_differ | split(",")[])) | not)) | join("\n")
 
   alike:
     diagnose: The node would run with the variables of the members
@@ -81,7 +85,7 @@ steps:
     run: |
       unit=$(systemctl show -P FragmentPath -- ${node.service}) || exit
       while read -r name; do
-        case $unit,$name in *,) continue ;; ,/*) [ ! -s "$name" ] || continue ;; ,*) continue ;; esac
+        case $unit,$name in *,) continue ;; ,/*:*) ! grep -qsE "^\s*$${name##*:}=" "$${name%:*}" || continue ;; ,/*) [ ! -s "$name" ] || continue ;; ,*) continue ;; esac
         fail "the members run with $name, and this node would not. Give it the same unit and files of variables, or name that in may_differ in the inventory"
       done
     stdin: "${steps.lacking.names}\n"
@@ -168,6 +172,9 @@ steps:
       for file in $(printf '%s\n' "$unit" | sed -nE 's,^(EnvironmentFile|WorkingDirectory|ExecStart(Pre|Post)?)=[+!]?(/[^ %]+)( .*)?$,\3,p
         s,^Standard(Output|Error)=[a-z]+:(/[^%]*)/.*,\2,p; s,^(ReadWrite|ReadOnly|Inaccessible)Paths=([^%]*)$,\2,p'); do
         case $file in /*) [ -e "$file" ] || echo "$file" ;; esac
+      done
+      for other in $(printf '%s\n' "$unit" | sed -nE 's/^(Requires|Requisite|BindsTo)=([^%]*)$/\2/p'); do
+        [ "$(systemctl show -P LoadState -- "$other")" = loaded ] || echo "the unit $other"
       done
       case $unit in *DynamicUser=[yt]*) exit 0 ;; esac
       user=$(systemctl show -P User -- ${node.service}) || exit

@@ -17,7 +17,7 @@ steps:
   quiet:
     act: Make sure that StemeDB is stopped on the node
     at: ${node}
-    run: systemctl stop ${node.service} && rm -f /var/lib/belay/draining
+    run: systemctl stop ${node.service}
     idempotent: true
     rollback:                               # a server that runs would join again, and its data would stop the next attempt
       # belay: allow stop-without-effect because the undo of `join` has already removed the node
@@ -44,7 +44,7 @@ steps:
             asked=yes gone=0
           else
             asked= gone=$((gone + 1))
-            [ "$gone" -lt 5 ] || exit 0
+            [ "$gone" -lt 5 ] || { end_drain ${node.node_id}; exit; }
           fi
           sleep 1
         done

@@ -80,8 +80,8 @@ steps:
           }
       }
     expect: |                               # belay reads one backend in each line
-      split("upstream stemedb_cluster {\n") | length == 2 and (.[1] | split("}")[0] | split("\n") | all(test("^[^#]*;\\s*server\\s") | not))
-    otherwise: '"belay finds no backends of stemedb_cluster in \($inputs.balancer.nginx_file), one in each line, and does not replace your file. Edit it yourself, or move it away"'
+      split("upstream stemedb_cluster {\n") | length == 2 and (.[1] | split("}")[0] | split("\n") | all(test("^[^#]*(;\\s*server|\\binclude)\\s") | not))
+    otherwise: '"belay finds no backends of stemedb_cluster in \($inputs.balancer.nginx_file), one in each line and without include, and does not replace your file. Edit it yourself, or move it away"'
     out:
       unknown: |
         split("upstream stemedb_cluster {\n")[1] // "" | [split("}")[0] | split("\n")[] | sub("#.*"; "") | select(test("\\s(down|backup|weight=(?!1\\b))"))

@@ -23,14 +23,6 @@ steps:
         if $before.members | any(.name == $inputs.node.name and .healthy) then ""
         else "\($inputs.node.name) does not serve, so its last assertions may have no copy. belay leaves its data there: keep its disk. If its machine is off, block its gossip port before it boots, or it joins again" end
 
-  note:                                     # for the guard `one_drains`. Other guards see a member that is down
-    act: Note on the node that it drains
-    when: $before.members | any(.name == $inputs.node.name and .healthy)
-    at: ${node}
-    run: mkdir -p /var/lib/belay && touch /var/lib/belay/draining
-    idempotent: true
-    rollback: { run: rm -f /var/lib/belay/draining }
-
   remove:
     act: Tell the cluster to move the node's shards and then remove the node
     at: any(members - ${node})
@@ -82,11 +74,20 @@ steps:
     within: 30s
     every: 1s
 
+  drain_over:
+    act: Delete the note of its drain, which the guard `one_drains` reads
+    at: healthy - ${node}
+    empty: ok
+    run: end_drain ${node.node_id}
+    idempotent: true
+    rollback: none
+    because: it no longer drains
+
   quiet:                                    # a machine that is off must not start StemeDB when it is switched on
     act: Stop and disable StemeDB on the node
     at: ${node}
     unreachable: later
-    run: systemctl disable --quiet --now ${node.service} && rm -f /var/lib/belay/draining
+    run: systemctl disable --quiet --now ${node.service}
     rollback: none
     because: a removed member does not start again
 

@@ -84,9 +84,10 @@ steps:
     act: Unpack the backup
     at: ${node}
     timeout: 1h
-    run: |                                  # root may have made the backup from a copy
-      tar -C ${node.data_dir} -xpf ${backup} db wal && user=$(systemctl show -P User ${node.service}) || exit
-      [ -z "$user" ] || chown -hR -- "$user": ${node.data_dir}/db ${node.data_dir}/wal
+    run: |                                  # root would follow a link that the user of the server puts there meanwhile
+      user=$(systemctl show -P User ${node.service}) && cd / || exit
+      for part in db wal; do own_directory "$${user:-root}" ${node.data_dir}/$part || exit; done
+      runuser -u "$${user:-root}" -- tar -C ${node.data_dir} -xpf - db wal < ${backup}
     rollback: { covered-by: db }
 
   start:

@@ -45,13 +45,7 @@ node:                       # defaults for every node; the inventory can overrid
 include: [common/machine.sh, common/network.sh]
 before_run: |
   data_dirs() { printf '%s\n' ${here.data_dir}/db ${here.data_dir}/wal; }
-  set_aside() {             # SUFFIX. Only the contents move, because a directory may be a link or a mount point
-    data_dirs | while read -r directory; do
-      [ -d "$directory" ] && [ -n "$(ls -A -I lost+found -- "$directory")" ] || continue
-      # belay: allow write-in-check because only undos call this function
-      aside=$(realpath -- "$directory")$1 && mkdir -p -m 0700 -- "$aside" && find -H "$directory" -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv -t "$aside" -- {} + || exit
-    done
-  }
+  set_aside() { data_dirs | while read -r directory; do set_contents_aside ${here.user} "$directory" "$1" || exit; done; }    # SUFFIX
   post() { curl -sS --max-time 20 -H 'Content-Type: application/json' "$@"; }
   unit_and_file() { echo ${here.service} ${here.config_file}; }
   toml() {                  # prints its settings as TABLE.KEY=VALUE, without quotes and blanks, and the name of each table
@@ -82,9 +76,15 @@ before_run: |
     case $members in *'"members"'*) ;; *) echo "this is not a list of members: $members" >&2; exit 1 ;; esac
     printf %s "$members" | tr -d ' \n' | grep -qF "\"id\":\"$1\""
   }
+  # belay: allow write-in-check because only acts call this function
+  end_drain() { rm -f "/var/lib/belay/leaving-$1"; }    # ID
   remove() {                # ID FORCE. A refusal counts as success if the member is already gone
+    # StemeDB does not report a drain, so the member that orders one notes it. It does so first, because the answer may get lost.
+    # belay: allow write-in-check because only acts call this function
+    [ "$2" = true ] || { mkdir -p /var/lib/belay && touch "/var/lib/belay/leaving-$1"; } || exit
     answer=$(post -w ' %{http_code}' -d "{\"node_id\": \"$1\", \"force\": $2}" ${here.remove_url}) || exit
     case $answer in *2??) return ;; *4??) listed "$1" || return 0 ;; esac
+    case $answer in *4??) end_drain "$1" ;; esac
     echo "refused: $answer" >&2
     exit 1
   }
@@ -106,7 +106,7 @@ before_run: |
 wipe:
   allow: [/data/db, /data/wal]
 
-data_programs: [aws, post, copy_to, listed, remove, shard, move]
+data_programs: [fail, set_contents_aside, aws, post, copy_to, listed, remove, end_drain, shard, move]
 observe:
   timeout: 6s
   ask:                      # run on every member, in parallel
@@ -122,7 +122,7 @@ observe:
     id:                     # no answer of the server tells which member it is
       run: |
         all=$(toml) && printf '%s\n' "$all" | sed -nE 's/^cluster[.]node_id=([[:alnum:]_.-]+).*/\1/p; s/^replication[.]factor=[+]?([0-9]+).*/factor=\1/p; s/^cluster[.]enabled=true$/enabled=true/p' || exit
-        [ ! -e /var/lib/belay/draining ] || echo draining=true
+        for note in /var/lib/belay/leaving-*; do [ ! -e "$note" ] || echo "leaving=$${note#*/leaving-}"; done
         # With a wrong config_file, a member of a cluster would seem to have no cluster settings.
         ! grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X ${here.gossip_port}) " /proc/net/udp /proc/net/udp6 || echo enabled=true
     trouble: { run: 'problem=$(data_dirs | disk_trouble ${here.service} && cut_seeds) && echo "$${problem:-ok}" | head -n 1' }
@@ -142,7 +142,7 @@ observe:
           own: {
             assertion_count: $health.assertion_count, sees: ($members | map({key: .id, value: .status}) | from_entries),
             factor: [$lines[] | select(startswith("factor=")) | .[7:] | tonumber][0],
-            draining: ($lines | any(. == "draining=true")),
+            leaving: [$lines[] | select(startswith("leaving=")) | .[8:]],
             identified: ($alone or $id != ""),
             node: $node.name, mixed_up: (($alone | not) and $id != "" and $id != "\($node.node_id)"),
             address: $node.address, api_port: ($node.api_port | tonumber), gossip: "\($node.address):\($node.gossip_port)", alone: $alone,
@@ -215,9 +215,9 @@ guards:
     evidence: '"\([$after.members[] | select(.healthy)] | length) healthy members after it, \($target.factor) copies"'
   one_drains:               # another operator does not have the journal of a paused removal
     on: [stop, remove, wipe]
-    require: ($before.members | all(.name != $target.name)) or ($cluster.members | all(.draining != true or .name == $target.name))
-    because: another member is still leaving. Finish its removal first. If it does not drain, delete /var/lib/belay/draining there
-    evidence: '[$cluster.members[] | select(.draining).name] | join(", ")'
+    require: ($before.members | all(.name != $target.name)) or ($cluster.members | [.[].leaving[]?] as $ids | all(.name == $target.name or (.id | IN($ids[]) | not)))
+    because: another member is still leaving. Finish its removal first. If it does not drain, delete its note
+    evidence: '[$cluster.members[] | "\(.name) has /var/lib/belay/leaving-\(.leaving[]?)"] | join(", ")'
   others_serve:             # also checks how each member sees the others: a partition may be one-way
     on: [stop, remove]
     require: |

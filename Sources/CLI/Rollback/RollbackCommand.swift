@@ -86,7 +86,8 @@ extension Workspace {
     try plan.refuseToStart(plan.removedNodes(since: replay.machine, laterRuns: later, spares: Set(spares)))
     try plan.refuseUnsafeUndos(of: replay.machine)
     try plan.refuseToStopForGood()
-    try plan.refuseToForgetARemoval(by: replay.machine, laterRuns: later)
+    // The members cannot tell a drain from a removal that an operator has cancelled.
+    if arguments.because.isEmpty { try plan.refuseToForgetARemoval(by: replay.machine, laterRuns: later) }
     try plan.refuseToShrink()
     try plan.refuseToChangeNewMembers(since: replay.machine)
     try plan.refuseWithoutUndos(of: replay.machine)

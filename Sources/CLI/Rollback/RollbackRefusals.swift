@@ -60,7 +60,9 @@ extension RollbackPlan {
     else { return }
     throw Stop(
       .refused, "\(node) is still leaving the cluster, and belay cannot undo that; nothing was changed",
-      help: "finish the run: belay resume \(run)")
+      help:
+        "finish the run: belay resume \(run). If \(node) has stopped leaving, or has joined again by hand, "
+        + "close the run: belay rollback \(run) --because \"…\"")
   }
 
   func refuseToShrink() throws {

@@ -24,7 +24,9 @@ extension Plan {
       if let node = machine.leavingMember(of: before?.membership), takesOut(anotherThan: node),
         (try? store.runs(after: replay))?.contains(where: { $0.newMembers.contains(node) }) != true
       {
-        refuse("\(node) is still leaving the cluster, so the guards cannot count on it: first \(resume)")
+        refuse(
+          "\(node) is still leaving the cluster, so the guards cannot count on it: first \(resume). "
+            + "If it has stopped leaving: belay rollback \(run) --because \"…\"")
       }
       if machine.isOnlyWaiting, machine.plan.isRecovery {
         let back = Set(machine.pendingWork.compactMap(\.node)).filter {

@@ -705,3 +705,45 @@ case_authority_retired_before_a_restart() {
   belay 4 plan retire-authority --set "certs=$PWD/new"
   says 'does not show that certificate yet'
 }
+
+case_spare_that_serves_with_another_node() {
+  start 2
+  local node
+  belay 0 add-node n4 --yes
+  sed -i -E '/^ +n4: /s|vars: [{]|vars: {"peer_url":"node4:2380",|' "$BELAY_INVENTORY"
+  belay 4 unbootstrap n4 --yes
+  says 'with the ID 4'
+  sed -i -E '/^ +n4: /s|"?node_id"?: ?4|"node_id":9|' "$BELAY_INVENTORY"
+  belay 4 unbootstrap n4 --yes
+  says 'a cluster with other nodes'
+  prints 4 member_count
+}
+
+case_join_of_a_node_that_would_begin_a_cluster() {
+  start 1
+  drop_in n4 other ExecStart= 'ExecStart=/usr/local/bin/chainfire-server --config /etc/other.toml'
+  belay 4 add-node n4 --yes
+  says 'names /etc/other.toml with --config'
+  local node
+  node=$(follower)
+  belay 0 remove-node "$node" --yes
+  inventory_says "$node" spare
+  on "$node" "sed -i 's/^bootstrap = false/bootstrap = true/' /etc/centra-cloud/chainfire.toml"
+  belay 4,5 run chainfire/join --set "node=$node" --yes
+  says 'it has bootstrap = true'
+  never_says 'ok start'
+}
+
+case_backup_from_before_a_recovery_and_a_small_root_disk() {
+  start 0
+  belay 0 backup n2 --yes
+  on n2 'sleep 1; touch "$(dirname "$(find /var -name "*.tar.gz.voters")")/split-brain-1.tar"'
+  belay 4 restore n2 --yes
+  says 'split-brain has discarded'
+  on n2 'systemctl stop chainfire && mv /var/lib/chainfire /srv/old && mkdir /srv/small && mount -t tmpfs -o size=1m small /srv/small &&
+    mkdir /srv/small/data && mount -t tmpfs large /srv/small/data && cp -aT /srv/old /srv/small/data && head -c 3M /dev/zero > /srv/small/data/large.sst &&
+    sed -i s,/var/lib/chainfire,/srv/small/data, /etc/centra-cloud/chainfire.toml && systemctl start chainfire'
+  sed -i -E '/^ +n2: /s|vars: [{]|vars: {"data_dir":"/srv/small/data",|' "$BELAY_INVENTORY"
+  belay 4 rejoin n2 --yes
+  says 'no room for a copy'
+}

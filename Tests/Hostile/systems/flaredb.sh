@@ -636,3 +636,12 @@ case_start_of_a_store_that_is_being_emptied() {
   says 'n2 has been started, and is unhealthy now'
   on n2 "systemctl is-active $service"
 }
+
+case_store_of_another_pd() {
+  start 1
+  on n4 "mkdir -p /srv/pd/api/v1 /etc/centra-cloud && echo '{\"stores\": [{\"id\": 9, \"address\": \"$(address n4):2479\"}]}' > /srv/pd/api/v1/stores &&
+    systemd-run python3 -m http.server -d /srv 3379 && printf '%s\n' 'store_id = 9' 'pd_addr = \"$(address n4):3379\"' > /etc/centra-cloud/flaredb.toml"
+  eventually 20 on n4 'nc -z 127.0.0.1 3379'
+  belay 4 run flaredb/mend-registration --set node=n4 --set cause=settings --yes
+  says 'may belong to another cluster'
+}

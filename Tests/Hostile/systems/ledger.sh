@@ -431,3 +431,14 @@ case_cluster_heals_before_the_approval() {
   says 'the cluster is not split'
   prints 3 member_count
 }
+
+case_single_in_a_file_that_the_start_script_reads() {
+  start 0
+  local command
+  command=$(on n1 'systemctl cat ledger' | sed -n 's/^ExecStart=//p' | tail -n 1)
+  printf '%s\n' '#!/bin/sh' '. /etc/default/ledger' "exec $command \$OPTIONS" | on n1 'cat > /usr/local/bin/start-ledger && chmod +x /usr/local/bin/start-ledger'
+  on n1 'echo OPTIONS=--single > /etc/default/ledger'
+  drop_in n1 script ExecStart= ExecStart=/usr/local/bin/start-ledger
+  belay 4 backup n1 --yes
+  says 'Take --single out of /etc/default/ledger'
+}

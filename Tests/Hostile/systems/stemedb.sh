@@ -645,3 +645,54 @@ case_old_copy_of_the_data_and_a_file_of_variables() {
   belay 4 plan backup n1
   says 'and no file in /srv/old'
 }
+
+case_drains_that_had_no_note() {
+  start 0
+  on n1 'standin fault drain-stuck'
+  on n3 "systemctl stop $service"
+  eventually 60 prints 2 member_count
+  belay 7 remove-node n3 --yes --set patience=2s --deny ask
+  on n3 "systemctl start $service"
+  eventually 60 prints 3 member_count
+  BELAY_HOME=$scratch/other belay 4 plan remove-node n2
+  says 'another member is still leaving'
+  belay 4 rollback last --yes --confirm 'roll back across remove'
+  says 'close the run'
+  belay 6 rollback last --yes --confirm 'roll back across remove' --because 'I believe that it has stopped'
+  belay 4 plan remove-node n2
+  says /var/lib/belay/leaving-node3
+  never_says 'belay resume'
+}
+
+case_links_of_the_user_in_an_undo_and_in_a_backup() {
+  start 1
+  on n4 'id stemedb || useradd -r stemedb; mkdir -p /data/wal /data/db /etc/victim.d && chown -R stemedb /data'
+  {
+    eventually 180 on n4 "systemctl is-active -q $service"
+    on n4 "runuser -u stemedb -- sh -c 'touch /data/wal/planted; ln -s /etc/victim.d /data/wal.set-aside-$(basename -s .jsonl "$BELAY_HOME"/runs/*.jsonl)'"
+  } &
+  belay 5,6 add-node n4 --yes --override four_nodes --because test --rehearse-failure enter.works.write:before
+  wait $!
+  prints '' on n4 'ls /etc/victim.d'
+}
+
+case_target_variable_and_unit_that_a_replacement_would_miss() {
+  start 1
+  local node
+  on n3 "printf '%s\n' [Unit] Wants=$service.service [Install] WantedBy=multi-user.target > /etc/systemd/system/app.target && systemctl enable --now app.target"
+  belay 4 replace-node n3 --with n4 --yes
+  says 'app.target would start'
+  on n3 'systemctl disable app.target'
+  for node in n1 n2 n3 n4; do
+    drop_in $node own EnvironmentFile=/etc/default/stemedb
+    on $node 'echo KEY=secret > /etc/default/stemedb'
+  done
+  on n4 'echo "#KEY=" > /etc/default/stemedb'
+  belay 4 replace-node n3 --with n4 --yes
+  says /etc/default/stemedb:KEY
+  on n4 'echo KEY=secret > /etc/default/stemedb'
+  drop_in n4 needs '[Unit]' Requires=unlock-data.service
+  belay 4,5 replace-node n3 --with n4 --yes
+  says 'needs the unit unlock-data.service'
+  prints 3 member_count
+}
