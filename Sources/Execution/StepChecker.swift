@@ -67,8 +67,7 @@ package struct StepChecker: Sendable {
     let wanted = step.poll?.steady ?? 1
     var inARow = 0
     var detector = step.poll?.progress.map { StallDetector(limit: .seconds($0.stalledSeconds)) }
-    var outage: AwakeDeadline?
-    var hasLostQuorum = false
+    var outage = outageLimit.map { OutageWatch(limit: $0.time, run: $0.run, clock: clock) }
     var split: AwakeDeadline?
     while true {
       let start = deadline.now
@@ -89,17 +88,10 @@ package struct StepChecker: Sendable {
         }
         return attempt
       }
-      if let outageLimit, let problem = attempt.observation.flatMap(outageLimit.run.harm) {
-        outage = outage ?? AwakeDeadline(outageLimit.time, clock: clock)
-        hasLostQuorum = hasLostQuorum || attempt.observation?.membership == nil
-        if outage?.isOver == true {
-          attempt.outcome = .failed(
-            reason: "belay does not wait longer, because the cluster has a new problem: \(problem)")
-          return attempt
-        }
-      } else if !hasLostQuorum {
-        // A joiner can end the quorum again and again, each time for a few seconds. So that time does not begin anew.
-        outage = nil
+      if let problem = outage?.lastingProblem(in: attempt.observation) {
+        attempt.outcome = .failed(
+          reason: "belay does not wait longer, because the cluster has a new problem: \(problem)")
+        return attempt
       }
       if let stray = observer?.stray(in: attempt.observation, after: outageLimit?.run) {
         // Where members find each other by gossip, each one is alone for a moment.

@@ -737,7 +737,7 @@ case_join_of_a_node_that_would_begin_a_cluster() {
 case_backup_from_before_a_recovery_and_a_small_root_disk() {
   start 0
   belay 0 backup n2 --yes
-  on n2 'sleep 1; touch "$(dirname "$(find /var -name "*.tar.gz.voters")")/split-brain-1.tar"'
+  on n2 "sleep 1; touch $(dirname "$(on n2 'find /var -name "*.tar.gz.voters"')")/split-brain-1.tar"
   belay 4 restore n2 --yes
   says 'split-brain has discarded'
   on n2 'systemctl stop chainfire && mv /var/lib/chainfire /srv/old && mkdir /srv/small && mount -t tmpfs -o size=1m small /srv/small &&
