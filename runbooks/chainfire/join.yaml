@@ -31,7 +31,10 @@ steps:
       run: |
         systemctl disable --now ${node.unit}
         systemctl reset-failed ${node.unit} 2>/dev/null || true
-        set_contents_aside ${node.user} ${node.data_dir} .set-aside-${run.id}
+        # Its user moves the files, because root would follow a link. common/user.sh must not see the blanks of client_tls.
+        set -- $(ls -I lost+found -- ${node.data_dir})
+        [ $# = 0 ] || { own_directory ${node.user} ${node.data_dir}.set-aside-${run.id} && cd -- ${node.data_dir} &&
+          runuser -u ${node.user} -- mv -t ${node.data_dir}.set-aside-${run.id} -- "$@"; }
 
   heard:                                    # member-add hangs if the raft port is unreachable
     verify: The leader reaches its ports

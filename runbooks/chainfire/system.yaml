@@ -69,7 +69,7 @@ before_run: |
 wipe:
   allow: [/var/lib/chainfire]   # acts may wipe only this path
 
-data_programs: [set_contents_aside, chainfire-client, check_tls_paths, client, status, journalctl, findmnt, numfmt, nc]
+data_programs: [chainfire-client, check_tls_paths, client, status, journalctl, findmnt, numfmt, nc]
 observe:
   timeout: 12s
   ask:                      # run on every member, in parallel

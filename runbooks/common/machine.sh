@@ -36,25 +36,6 @@ own_directory() {           # USER PATH. One that exists keeps its mode
   if [ ! -e "$2" ]; then open_directory "$(dirname -- "$2")" && mkdir -m 0750 -- "$2" || exit; fi
   give "$1": "$2"
 }
-worker_for() (              # USER PATH: prints who may move or write there. Above a path, USER could put a link for root to follow
-  id -- "$1" >/dev/null 2>&1 || { echo root; exit; }
-  named=$(realpath -ms -- "$2") && real=$(realpath -m -- "$2") && cd / || exit
-  for place in "$named" "$real"; do
-    for _ in $(seq 64); do
-      place=$(dirname -- "$place")
-      ! runuser -u "$1" -- test -O "$place" -o -w "$place" || { echo "$1"; exit; }
-      [ "$place" != / ] || break
-    done
-  done
-  echo root
-)
-set_contents_aside() (      # USER DIRECTORY SUFFIX. Only the contents move, because the directory may be a link or a mount point
-  [ -d "$2" ] && [ -n "$(ls -A -I lost+found -- "$2")" ] || exit 0
-  worker=$(worker_for "$1" "$2") && aside=$2$3 && cd / || exit
-  [ "$worker" != root ] || aside=$(realpath -- "$2")$3
-  # belay: allow write-in-check because only undos call this function
-  runuser -u "$worker" -- mkdir -p -m 0700 -- "$aside" && runuser -u "$worker" -- find -H "$2" -mindepth 1 -maxdepth 1 ! -name lost+found -exec mv -t "$aside" -- {} +
-)
 memory_of() {               # UNIT: in bytes
   limit=$(systemctl show -P MemoryMax -- "$1") && all=$(grep MemTotal /proc/meminfo | tr -dc 0-9 | numfmt --from-unit=1024) || exit
   printf '%s\n' "$all" "$limit" | grep -xE '[0-9]+' | sort -n | head -n 1

@@ -86,7 +86,7 @@ steps:
     rollback:                               # leftover data would stop the next store from starting
       run: |
         systemctl disable --quiet flaredb
-        set_contents_aside ${node.user} ${node.data_dir} .set-aside-${run.id} || exit
+        set_contents_aside ${node.data_dir} .set-aside-${run.id} || exit
         rmdir -- ${node.data_dir} 2>/dev/null || true
 
   configure:

@@ -26,7 +26,7 @@ node:                         # defaults for every node; the inventory can overr
   cert_file: ${certs}/flaredb-node-${store_id}.crt
   key_file: ${certs}/flaredb-node-${store_id}.key
 
-include: [common/machine.sh, common/network.sh]
+include: [common/machine.sh, common/user.sh, common/network.sh]
 before_run: |
   data_dirs() { printf '%s\n' ${here.data_dir}; }
   other_certificates() { ls -- ${here.certs}/chainfire-node-*.crt 2>/dev/null; }
@@ -86,7 +86,7 @@ wipe:
 
 quorum: external              # PD decides the membership; stores do not vote
 
-data_programs: [set_contents_aside, flaredb-client, request]
+data_programs: [flaredb-client, request]
 observe:
   timeout: 12s
   ask:                        # run on every store's node, in parallel: this finds nodes that cannot reach PD

@@ -17,7 +17,7 @@ node:                       # defaults for every node; the inventory can overrid
   pod: ""                   # its pod, where Kubernetes runs it; ssh goes to a machine that has kubectl
   chart: ./deploy/helm/inferadb-ledger
 
-include: [common/machine.sh, common/network.sh]
+include: [common/machine.sh, common/user.sh, common/network.sh]
 before_run: |
   data_dirs() { [ -n ${here.pod} ] || printf '%s\n' ${here.data_dir}; }
   schema=${here.schema} pod=${here.pod} container=${here.container}
@@ -61,7 +61,7 @@ before_run: |
       *) fail "the StatefulSet has been scaled since, so this would start or stop other pods than ledger-$1. Settle this act" ;;
     esac
   }
-  beside_data() ( worker=$(worker_for ${here.user} ${here.data_dir}) && cd / && runuser -u "$worker" -- "$@" )    # COMMAND
+  beside_data() ( if is_in_reach ${here.data_dir}; then cd / && runuser -u ${here.user} -- "$@"; else "$@"; fi )    # COMMAND
   # belay: allow write-in-check because only acts call this function
   copy_file() { beside_data cp -PpT -- "$1" "$2"; }
   # belay: allow write-in-check because only acts call this function

@@ -42,10 +42,10 @@ node:                       # defaults for every node; the inventory can overrid
   certificate_key: /etc/nginx/tls/stemedb.key
   envoy_file: /etc/envoy/stemedb-cds.json
 
-include: [common/machine.sh, common/network.sh]
+include: [common/machine.sh, common/user.sh, common/network.sh]
 before_run: |
   data_dirs() { printf '%s\n' ${here.data_dir}/db ${here.data_dir}/wal; }
-  set_aside() { data_dirs | while read -r directory; do set_contents_aside ${here.user} "$directory" "$1" || exit; done; }    # SUFFIX
+  set_aside() { data_dirs | while read -r directory; do set_contents_aside "$directory" "$1" || exit; done; }    # SUFFIX
   post() { curl -sS --max-time 20 -H 'Content-Type: application/json' "$@"; }
   unit_and_file() { echo ${here.service} ${here.config_file}; }
   toml() {                  # prints its settings as TABLE.KEY=VALUE, without quotes and blanks, and the name of each table
@@ -106,7 +106,7 @@ before_run: |
 wipe:
   allow: [/data/db, /data/wal]
 
-data_programs: [fail, set_contents_aside, aws, post, copy_to, listed, remove, end_drain, shard, move]
+data_programs: [fail, aws, post, copy_to, listed, remove, end_drain, shard, move]
 observe:
   timeout: 6s
   ask:                      # run on every member, in parallel
