@@ -24,6 +24,7 @@ Faults (`standin fault NAME …`, nodes by their StemeDB ids):
   aws REASON               the next change through `aws` is refused
 """
 import fcntl
+import glob
 import hashlib
 import json
 import os
@@ -873,7 +874,7 @@ def settings(here, node):
     shutil.rmtree("/etc/stemedb", ignore_errors=True)
     os.makedirs("/etc/stemedb")
     os.makedirs("/etc/envoy", exist_ok=True)
-    for path in (BINARY, SERVICE, "/etc/nginx/conf.d/stemedb.conf", "/etc/envoy/stemedb-cds.json", "/var/lib/belay/draining"):
+    for path in (BINARY, SERVICE, "/etc/nginx/conf.d/stemedb.conf", "/etc/envoy/stemedb-cds.json", *glob.glob("/var/lib/belay/leaving-*")):
         if os.path.lexists(path):
             os.unlink(path)
     members = [n for n in here["nodes"] if n["role"] == "member"]
