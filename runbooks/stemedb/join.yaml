@@ -26,14 +26,6 @@ steps:
         systemctl reset-failed ${node.service} 2>/dev/null
         set_aside .set-aside-${run.id}
 
-  no_drain:                                 # an earlier removal may have ended without belay
-    act: Delete any note that it drains
-    at: healthy - ${node}
-    empty: ok
-    run: end_drain ${node.node_id}
-    idempotent: true
-    rollback: { covered-by: quiet }
-
   join:
     act: Start and enable StemeDB on the node, which then joins by gossip
     at: ${node}
