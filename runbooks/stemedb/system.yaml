@@ -79,12 +79,13 @@ before_run: |
   # belay: allow write-in-check because only acts call this function
   end_drain() { rm -f "/var/lib/belay/leaving-$1"; }    # ID
   remove() {                # ID FORCE. A refusal counts as success if the member is already gone
+    was_noted=$([ ! -e "/var/lib/belay/leaving-$1" ] || echo yes)    # it may refuse because that drain goes on
     # StemeDB does not report a drain, so the member that orders one notes it. It does so first, because the answer may get lost.
     # belay: allow write-in-check because only acts call this function
     [ "$2" = true ] || { mkdir -p /var/lib/belay && touch "/var/lib/belay/leaving-$1"; } || exit
     answer=$(post -w ' %{http_code}' -d "{\"node_id\": \"$1\", \"force\": $2}" ${here.remove_url}) || exit
     case $answer in *2??) return ;; *4??) listed "$1" || return 0 ;; esac
-    case $answer in *4??) end_drain "$1" ;; esac
+    case $was_noted,$answer in ,*4??) end_drain "$1" ;; esac
     echo "refused: $answer" >&2
     exit 1
   }

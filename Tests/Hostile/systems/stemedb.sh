@@ -696,3 +696,14 @@ case_target_variable_and_unit_that_a_replacement_would_miss() {
   says 'needs the unit unlock-data.service'
   prints 3 member_count
 }
+
+case_refused_second_order_for_the_same_drain() {
+  start 0
+  on n1 'standin fault drain-stuck'
+  belay 7 remove-node n3 --yes --set patience=2s --deny ask
+  on n1 'standin fault without answer-codes'
+  BELAY_HOME=$scratch/second belay 6,7 remove-node n3 --yes --set patience=2s --deny ask
+  says 409
+  BELAY_HOME=$scratch/third belay 4 plan remove-node n2
+  says 'another member is still leaving'
+}
