@@ -87,7 +87,10 @@ extension Workspace {
     try plan.refuseUnsafeUndos(of: replay.machine)
     try plan.refuseToStopForGood()
     // The members cannot tell a drain from a removal that an operator has cancelled.
-    if arguments.because.isEmpty { try plan.refuseToForgetARemoval(by: replay.machine, laterRuns: later) }
+    // With `--settle`, the reason is about something else.
+    if arguments.because.isEmpty || arguments.has(.settle) {
+      try plan.refuseToForgetARemoval(by: replay.machine, laterRuns: later)
+    }
     try plan.refuseToShrink()
     try plan.refuseToChangeNewMembers(since: replay.machine)
     try plan.refuseWithoutUndos(of: replay.machine)
