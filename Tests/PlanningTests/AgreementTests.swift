@@ -110,6 +110,10 @@ extension Observation {
         "row 34: the others' views are of an older term", [view("a", term: 8), view("b"), view("c")],
         "only 1 of 3"
       ),
+      (
+        "one that is cut off has raised its term", [view("a"), view("b"), view("c", leader: nil, term: 40)],
+        "c has the newer term 40 and no leader"
+      ),
       ("one member answers for two nodes", [view("a"), view("b", as: "a"), unreachable("c")], "both answer"),
       ("no member answers", [unreachable("a"), silent("b")], "no member answered"),
       (

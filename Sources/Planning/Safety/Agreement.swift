@@ -93,6 +93,12 @@ package func agree(_ reports: [NodeReport], voting: Voting = Voting()) -> Observ
     if voting.trustsLeader, !voting.hasVotes {
       return refused("no member says that it leads, and too few others confirm the list of members")
     }
+    if leaders.isEmpty, secondCluster(stale, newest: term) != nil {
+      let names = current.map(\.reporter.rawValue).sorted().joined(separator: ", ")
+      return refused(
+        "a majority follows a leader, but \(names) has the newer term \(term) and no leader. "
+          + "If it is cut off, repair its network, or stop the database there")
+    }
     let (answered, needed) = ("only \(witnesses.count) of \(voterIDs.count)", quorum(of: voterIDs.count))
     return refused(
       voting.hasVotes
