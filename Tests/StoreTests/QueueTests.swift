@@ -46,15 +46,15 @@ import Testing
     for number in 0..<12 {
       try add("\(number % 2)-\(number)", on: number % 6, site: number % 2 == 0 ? ("fra", 2) : ("ams", 1))
     }
-    let taken = try await withThrowingTaskGroup(of: String?.self) { group in
+    try await withThrowingTaskGroup(of: Void.self) { group in
       for number in 1...8 {
         let lease = try WorkerLease(store("w\(number)"))
-        group.addTask { [clusters] in
-          try (1...5).compactMap { _ in try lease.claim(among: clusters) }.last?.run.rawValue
-        }
+        group.addTask { [clusters] in for _ in 1...5 { _ = try lease.claim(among: clusters) } }
       }
-      return try await group.compactMap(\.self).reduce(into: [String]()) { $0.append($1) }
+      try await group.waitForAll()
     }
+    // All workers may lose each race for a free place. They ask again, and each one that has a run gets that one.
+    let taken = try (1...8).compactMap { try claim(as: "w\($0)") }
     #expect(taken.compactMap(\.first).sorted() == ["0", "0", "1"] && Set(taken).count == 3)
   }
 
