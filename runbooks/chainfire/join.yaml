@@ -32,7 +32,7 @@ steps:
         systemctl disable --now ${node.unit}
         systemctl reset-failed ${node.unit} 2>/dev/null || true
         # Its user moves the files, because root would follow a link. common/user.sh must not see the blanks of client_tls.
-        set -- $(ls -I lost+found -- ${node.data_dir})
+        files=$([ ! -e ${node.data_dir} ] || ls -I lost+found -- ${node.data_dir}) && set -- $files || exit
         [ $# = 0 ] || { own_directory ${node.user} ${node.data_dir}.set-aside-${run.id} && cd -- ${node.data_dir} &&
           runuser -u ${node.user} -- mv -t ${node.data_dir}.set-aside-${run.id} -- "$@"; }
 

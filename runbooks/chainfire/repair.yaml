@@ -43,11 +43,15 @@ steps:
     timeout: 1h                             # data on its own disk must be copied
     move-aside: { path: "${node.data_dir}" }
 
-  copy:                                     # -T: if the data has its own disk, the mount point still exists
+  copy:                                     # root would follow a link that the user of the server puts there
     act: Copy the data for the repair
     at: ${node}
     timeout: 1h
-    run: cp -aT -- ${node.data_dir}.set-aside-${run.id} ${node.data_dir}
+    run: |
+      old=${node.data_dir}.set-aside-${run.id} && user=$(systemctl show -P User ${node.unit}) && cd / || exit
+      [ -e ${node.data_dir} ] || own_directory ${here.user} ${node.data_dir} || exit
+      runuser -u "$${user:-root}" -- chmod --reference="$old" ${node.data_dir} &&
+        runuser -u "$${user:-root}" -- find -H "$old" -mindepth 1 -maxdepth 1 ! -name lost+found -exec cp -a -t ${node.data_dir} -- {} +
     rollback: { covered-by: aside }
 
   repair:
@@ -55,15 +59,16 @@ steps:
     at: ${node}
     timeout: 1h
     run: |
-      rocksdb_ldb --db=${node.data_dir} checkconsistency ||
-        { rocksdb_ldb --db=${node.data_dir} repair && chown -R -- ${here.user}: ${node.data_dir}; } ||
+      user=$(systemctl show -P User ${node.unit}) && cd / || exit
+      runuser -u "$${user:-root}" -- rocksdb_ldb --db=${node.data_dir} checkconsistency ||
+        runuser -u "$${user:-root}" -- rocksdb_ldb --db=${node.data_dir} repair ||
         { echo "it cannot be repaired: belay restore" ${node} >&2; exit 1; }
     rollback: { covered-by: aside }
 
   consistent:
     verify: The consistency check passes
     at: ${node}
-    run: rocksdb_ldb --db=${node.data_dir} checkconsistency
+    run: user=$(systemctl show -P User ${node.unit}) && cd / && runuser -u "$${user:-root}" -- rocksdb_ldb --db=${node.data_dir} checkconsistency
     timeout: 10m
 
   start:

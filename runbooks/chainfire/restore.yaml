@@ -92,7 +92,7 @@ steps:
     verify: The unpacked data passes the consistency check
     at: ${node}
     run: |
-      rocksdb_ldb --db=${node.data_dir} checkconsistency ||
+      cd / && runuser -u ${here.user} -- rocksdb_ldb --db=${node.data_dir} checkconsistency ||
         { echo "the backup must hold one directory with the data in it, as belay backup writes it" >&2; exit 1; }
     timeout: 10m
 

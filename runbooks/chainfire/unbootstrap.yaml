@@ -17,8 +17,9 @@ steps:
     diagnose: It serves in no cluster with other nodes
     at: ${node}
     run: |
-      systemctl is-active --quiet ${node.unit} || exit 0
-      if list=$(client ${node.client_url} member-list 2>&1); then
+      state=$(systemctl show -P ActiveState ${node.unit}) || exit
+      case $state in inactive | failed) exit 0 ;; esac
+      if list=$(client ${node.client_url} member-list 2>&1) && printf '%s\n' "$list" | grep -q 'ID='; then
         [ "$(printf '%s\n' "$list" | grep -c 'ID=')" -le 1 ] || fail "it is a member of a cluster with other nodes, which could lose its quorum. Remove it from that cluster first"
       else
         links=$(ss -Htn state established "( sport = :"${node.raft_port}" or dport = :"${node.raft_port}" )") || exit

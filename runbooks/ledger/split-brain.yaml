@@ -141,11 +141,15 @@ steps:
     timeout: 1h             # data on its own disk must be copied
     move-aside: { path: "${here.data_dir}", missing: ok }
 
-  copy:                     # -T: if the data has its own disk, the mount point still exists
+  copy:                     # root would follow a link that the user of the server puts there
     act: Give ${survivor} a copy of its data
     when: $inputs.backup == ""
     at: ${survivor}
-    run: cp -aT -- ${survivor.data_dir}.set-aside-${run.id}/. ${survivor.data_dir}
+    run: |
+      old=${survivor.data_dir}.set-aside-${run.id} && user=$(systemctl show -P User ledger) && cd / || exit
+      [ -e ${survivor.data_dir} ] || own_directory "$${user:-root}" ${survivor.data_dir} || exit
+      runuser -u "$${user:-root}" -- chmod --reference="$old" ${survivor.data_dir} &&
+        runuser -u "$${user:-root}" -- find -H "$old" -mindepth 1 -maxdepth 1 ! -name lost+found -exec cp -a -t ${survivor.data_dir} -- {} +
     timeout: 1h
     rollback: { covered-by: aside }
 

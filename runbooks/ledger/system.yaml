@@ -70,7 +70,7 @@ before_run: |
   make_directory() { beside_data mkdir -p -m 0700 -- "$1"; }
   write_peers() {           # LIST. The server's user can put a link at this name, and `excl` follows none
     # belay: allow write-in-check because only acts call this function
-    rm -f -- ${here.data_dir}/peers.json && printf '{"cached_at": 0, "peers": %s}\n' "$1" | dd of=${here.data_dir}/peers.json conv=excl status=none
+    beside_data rm -f -- ${here.data_dir}/peers.json && printf '{"cached_at": 0, "peers": %s}\n' "$1" | beside_data dd of=${here.data_dir}/peers.json conv=excl status=none
   }
   start_mode() {            # NAME WORDS…: until the next boot, the unit starts with these words in place of its own mode
     unit=$(systemctl cat ledger) && name=$1 && shift || exit

@@ -9,9 +9,13 @@ inputs:
   share: { type: percent, default: 25%, max: 50%, help: the largest share of each other member's shards that may move }
 
 steps:
+  stays:
+    diagnose: ${node} is not leaving
+    expect: $before.members | all(.leaving // [] | index("\($inputs.node.node_id)") == null)
+    otherwise: '"\($inputs.node.name) drains, so it must get no shards. Finish its removal first"'
+
   choose:
     diagnose: Choose the shards to move
-    needs: []
     at: any(members)
     run: curl -fsS --max-time 5 ${here.shards_url}
     parse: json

@@ -747,3 +747,16 @@ case_backup_from_before_a_recovery_and_a_small_root_disk() {
   belay 4 rejoin n2 --yes
   says 'no room for a copy'
 }
+
+case_repair_runs_nothing_as_root_in_the_data() {
+  start 0
+  local node
+  node=$(follower)
+  write_data
+  on "$node" "tool=\$(command -v rocksdb_ldb) && mkdir /opt/real && mv \$tool /opt/real &&
+    printf '%s\n' '#!/bin/sh' 'id -un >> /tmp/users' 'exec /opt/real/rocksdb_ldb \"\$@\"' > \$tool && chmod 755 \$tool && standin fault corrupt minor"
+  belay 0 repair "$node" --yes
+  prints chainfire on "$node" 'sort -u /tmp/users'
+  prints '' on "$node" 'find /var/lib/chainfire ! -user chainfire'
+  is_whole 3
+}

@@ -656,6 +656,8 @@ case_drains_that_had_no_note() {
   eventually 60 prints 3 member_count
   BELAY_HOME=$scratch/other belay 4 plan remove-node n2
   says 'another member is still leaving'
+  belay 4 plan rebalance n3
+  says 'n3 drains'
   belay 4 rollback last --yes --confirm 'roll back across remove'
   says 'close the run'
   belay 6 rollback last --yes --confirm 'roll back across remove' --because 'I believe that it has stopped'
