@@ -104,6 +104,18 @@ import Testing
     #expect(plan.refusals.map(\.reason) == ["stop n3: dead: it serves (could not check n3: no route)"])
   }
 
+  @Test(
+    "an unknown member may serve, so belay does not restart it",
+    arguments: [["restart"], ["stop", "start"]])
+  func unknownRestart(effects: [String]) throws {
+    let steps = effects.map { Self.act($0, "n3") }.joined()
+    #expect(try PaperCluster(down: ["n3"]).plan(steps).isApplicable)
+    let cluster = PaperCluster(unreachable: ["n3"])
+    #expect(try cluster.plan(steps).refusals.map(\.declared?.guardName) == ["answers"])
+    #expect(
+      try cluster.plan(steps, overrides: [GuardOverride(guardName: "answers", because: "x")]).isApplicable)
+  }
+
   @Test("the operator names an unknown member as lost before belay removes it")
   func lostMember() throws {
     let steps = Self.act("stop", "n3") + Self.act("remove", "n3")

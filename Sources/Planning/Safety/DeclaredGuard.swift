@@ -119,9 +119,27 @@ extension Plan {
       return declared.isOverridable ? overriding(verdict) : verdict
     }
     let groups = membership.groups?.judge(effect, on: membership).map(overriding)
-    let answers = effect.kind == .start ? nil : membership.verdictOnAnswers.map(overriding)
+    let unanswered = verdictOnReturn(effect, on: membership) ?? membership.verdictOnAnswers
+    let answers = effect.kind == .start ? nil : unanswered.map(overriding)
     let listed = verdictOnListing(effect, on: membership).map(overriding)
     return declared + [groups, verdictOnData(effect, on: membership), answers, listed].compactMap(\.self)
+  }
+
+  /// The checks before a restart compare a member with what it says now. They would skip one that says nothing.
+  private func verdictOnReturn(_ effect: PlannedEffect, on membership: Membership) -> DeclaredVerdict? {
+    guard danger == nil, effect.kind == .restart || effect.kind == .stop,
+      let planned = before?.membership?.member(of: effect.node), planned.health == .unknown,
+      !planned.isJoining, membership.member(of: effect.node)?.health == .unknown
+    else { return nil }
+    let kinds = steps.filter { !$0.isSkipped }.compactMap(\.effect).filter { $0.node == effect.node }.map(
+      \.kind)
+    guard effect.kind == .restart || kinds.contains(.start), !kinds.contains(where: \.givesUpAMember)
+    else { return nil }
+    return DeclaredVerdict(
+      guardName: Membership.answersGuardName, decision: .refuse,
+      reason: "\(effect.node) may still serve, and belay cannot check that it would come back. "
+        + "Mend the cause. If it hangs, stop it on its node, and run this again",
+      evidence: [planned.why].compactMap(\.self))
   }
 
   /// The other guards let any node stop that is not a member. But the cluster may list it under another address.
