@@ -25,7 +25,7 @@ steps:
       process=$(systemctl show -P MainPID ${node.service}) && open=$(systemctl show -P ReadWritePaths ${node.service}) || exit
       [ "$process" = 0 ] || for key in logfile unixsocket dir; do
         place=$(setting ${node.config_file} $key) || exit
-        case $key,$place in dir,/*) ;; *,/dev/* | *,/proc/*) continue ;; logfile,/*) [ -e "$place" ] || place=$(dirname -- "$place") ;; *,/*) place=$(dirname -- "$place") ;; *) continue ;; esac
+        case $key,$place in dir,/*) ;; dir,?*) place=$PWD ;; *,/dev/* | *,/proc/*) continue ;; logfile,/*) [ -e "$place" ] || place=$(dirname -- "$place") ;; *,/*) place=$(dirname -- "$place") ;; *) continue ;; esac
         seen_by=$process
         for path in $open; do path=$(realpath -m -- "/$${path#*/}"); case $(realpath -m -- "$place")/ in "$path"/*) seen_by=1 ;; esac; done
         may_write "$seen_by" "$${user:-root}" "$place" ||
@@ -59,11 +59,16 @@ steps:
       done
       [ -z "$file" ] || [ -z "$(lines user)" ] || fail "it would not start with both an aclfile and user lines. Delete those lines from" ${node.config_file}
       if [ -z "$file" ]; then saved=$(lines user) || exit; else saved=$(as_server cat -- "$file") || fail "it would not start: it cannot read its aclfile"; fi
+      # Some versions load a transaction with the rights of the user default, and skip it without them.
+      replays=$(! printf '%s\n' "$saved" | grep -qE '^ *user +.?default' || [ -z "$${logs:-}" ] ||
+        as_server find -H "./$${logs#./}" -name '*.incr.aof' -exec grep -laim 1 '^MULTI.$' {} + 2>/dev/null)
       trial=$(as_server mktemp -d) && cd / || exit
       ask_trial() { as_server env REDISCLI_AUTH="$trial" timeout 5 ${node.product}-cli -e -s "$trial/socket" --user belay-trial "$@" 2>/dev/null; }    # any password
-      trap 'ask_trial shutdown nosave; wait; as_server rm -f "$trial/users" "$trial/log" "$trial/socket"; as_server rmdir "$trial"' EXIT
+      trap 'ask_trial shutdown nosave; wait; as_server find "$trial" -delete' EXIT
+      [ -z "$replays" ] || printf '%s\r\n' '*1' '$5' MULTI '*3' '$3' SET '$1' a '$1' b '*1' '$4' EXEC | as_server tee "$trial/appendonly.aof" >/dev/null || exit
       printf '%s\n' "$saved" 'user belay-trial on nopass +@all' | as_server tee "$trial/users" >/dev/null || exit
-      { lines rename-command | grep -viwE 'acl|auth|info|shutdown'; lines acl-pubsub-default
+      { lines rename-command | grep -viwE 'acl|auth|info|shutdown|multi|set|exec'; lines acl-pubsub-default
+        [ -z "$replays" ] || echo 'appendonly yes'
         if [ -n "$file" ]; then echo "aclfile $trial/users"; else echo "include $trial/users"; fi; } |
         as_server timeout 30 "$program" - --dir "$trial" --port 0 --unixsocket socket --logfile log --save '' >/dev/null 2>&1 &
       for _ in $(seq 100); do next=$(ask_trial acl list) && break; next=; kill -0 $! 2>/dev/null || break; sleep 0.1; done
@@ -74,6 +79,8 @@ steps:
         [ -z "$line" ] || fail "it would not start: Redis rejects line $${line#*:} of $file"
         fail "an empty Redis server did not load its users, so it may not start. Check them, or save them again"
       fi
+      [ -z "$replays" ] || ask_trial info keyspace | grep -q keys=1 ||
+        fail "it would skip the transactions in its append-only file, because the user default may not run them. Give that user ~* +@all; it can stay off"
       # Another version, or a module, words the same rights differently. A server that does not answer has no rights to keep.
       [ -z "$(lines loadmodule)" ] || exit 0
       info=$(redis info server 2>&1) || case $info in *'Could not connect'* | *'no answer') exit 0 ;; *) fail "belay could not compare the rights of its users: $info" ;; esac

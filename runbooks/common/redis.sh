@@ -161,7 +161,7 @@ has_room() {                # [COPIES]: prints whether its disk would take that 
 }
 can_save() {                # a master that cannot save refuses writes
   info=$(redis info persistence) || exit
-  [ "$(field aof_last_write_status "$info")" = ok ] || fail "it cannot write its append-only file, and would refuse writes as the master. Repair its disk"
+  [ "$(field aof_enabled "$info")" = 0 ] || [ "$(field aof_last_write_status "$info")" = ok ] || fail "it cannot write its append-only file, and would refuse writes as the master. Repair its disk"
   [ "$(field rdb_last_bgsave_status "$info")" = ok ] || ! needs_snapshots ||
     fail "it cannot save its data, and would refuse writes as the master. Repair its disk and run BGSAVE, or run CONFIG SET stop-writes-on-bgsave-error no"
 }

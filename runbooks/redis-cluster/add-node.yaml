@@ -78,6 +78,16 @@ steps:
     when: $inputs.role == "replica"
     with: { beside: "${beside}" }
 
+  eager:                                    # with another factor, Redis elects no replica that has had no link
+    diagnose: Read whether it could take over before it has the data
+    when: $inputs.role == "replica"
+    at: ${node}
+    run: |
+      factor=$(setting ${node.config_file} cluster-replica-validity-factor) && old=$(setting ${node.config_file} cluster-slave-validity-factor) || exit
+      new_name=$(setting ${node.config_file} cluster-replica-no-failover) && old_name=$(setting ${node.config_file} cluster-slave-no-failover) || exit
+      echo "$${factor:-$old},$${new_name:-$old_name}"
+    out: { could: 'IN("0,", "0,no")' }
+
   start:
     act: Start and enable Redis on it
     at: ${node}
@@ -130,6 +140,14 @@ steps:
     otherwise: '"\($inputs.node.name) has not joined. Check that all nodes reach each other on the cluster bus (cluster-port, or port + 10000)"'
     within: 1m
 
+  bar:
+    act: Keep it from taking over while it is empty
+    when: $steps.eager.could == true
+    at: ${node}
+    run: redis config set cluster-replica-no-failover yes
+    idempotent: true
+    rollback: { covered-by: start }
+
   copy:
     act: Make it a replica
     when: $inputs.role == "replica"
@@ -147,13 +165,21 @@ steps:
     verify: It has the data of its master
     when: $inputs.role == "replica"
     expect: $cluster.members | any(.name == $inputs.node.name and .healthy and .shard != .id)
-    otherwise: '"\($inputs.node.name) does not follow its master: \([$cluster.members[] | select(.name == $inputs.node.name).why][0] // "it is a master"). Check masterauth and the log of Redis there"'
+    otherwise: '"\($inputs.node.name) does not follow its master: \([$cluster.members[] | select(.name == $inputs.node.name).why][0] // "it is a master"). Check that master, masterauth and the log of Redis there"'
     within: ${patience}
     steady: 2
     out:
       todo: |
         [$cluster.members | group_by(.shard)[] | select(length == 1)[] | select(.leads).name]
         | if . == [] then "" else "\(join(", ")) has no replica. Add one, or Redis may move a replica there from a shard that has two" end
+
+  allow:
+    act: Allow it to take over
+    when: $steps.eager.could == true
+    at: ${node}
+    run: redis config set cluster-replica-no-failover no
+    idempotent: true
+    rollback: { covered-by: start }
 
   written:
     verify: It has finished its append-only file, if it keeps one

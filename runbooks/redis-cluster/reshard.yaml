@@ -80,7 +80,8 @@ steps:
       secret=$(password) || exit
       send() { client 0 ${from.user} "$secret" ${steps.masters.from} "$@"; }
       moving() { for_slots ${steps.shards.slots} "$1" | awk -v last=${slots} 'NR <= last'; }
-      keys=$(moving 'cluster countkeysinslot %g' | send | add_up)
+      counts=$(moving 'cluster countkeysinslot %g' | send)
+      keys=$(printf '%s\n' "$counts" | add_up) fullest=$(printf '%s\n' 0 "$counts" | grep -xE '[0-9]+' | sort -n | tail -n 1)
       # A longer list would block the server, or exceed its maxmemory. In a larger slot, these keys stand for the rest.
       info=$(at ${steps.masters.from} info memory) && limit=$(number maxmemory "$info") && used=$(number used_memory "$info") || exit
       longest=$(send -r 200 randomkey 2>/dev/null | wc -L)
@@ -88,12 +89,13 @@ steps:
       most=$((room > 100000 ? 100000 : room < 200 ? 200 : room))
       bytes=$(moving %g | awk -v most="$most" '{ print "cluster countkeysinslot", $1; print "cluster getkeysinslot", $1, most }' | send --no-raw |
         awk -v most="$most" '/^.integer/ { printf "ping \"weight %f\"\n", ($2 > most ? $2 / most : 1) } sub(/^ *[0-9]+\) /, "") { print "memory usage", $0, "samples 1000" }' | send | add_up)
-      printf '{"keys": %s, "bytes": %s}\n' "$keys" "$bytes"
+      printf '{"keys": %s, "bytes": %s, "fullest": %s}\n' "$keys" "$bytes" "$fullest"
     timeout: ${patience}
     parse: json
     expect: .keys.answers == $inputs.slots
     otherwise: '"belay could not count the keys in each slot"'
     out:
+      fullest: '{keys: .fullest, bytes: (.fullest * .bytes.sum / ([.bytes.answers, 1] | max))}'
       log: '[.bytes.sum, .keys.sum * 1000] | min'    # at most what the first shard logs when it deletes these keys
       share: |
         [$before.members[] | select(.id == $steps.shards.from).memory][0] as $all
@@ -317,6 +319,16 @@ steps:
     out:
       batch: $steps.sizes | if .largest > 1000000 or .largest * 10 > .timeout * $steps.pace.rate then 1 else 10 end
 
+  idle:                                     # redis-cli talks to the other masters only between two slots
+    diagnose: No master would close an idle connection during the move of one slot
+    at: answering
+    run: said=$(redis config get timeout) && printf '%s\n' "$said" | tail -n 1
+    parse: json
+    expect: |
+      . as $limit | . == 0 or $here.member.leads != true
+      or ($steps.moving.fullest | .keys / $steps.in_time.batch * 2 + .bytes / $steps.pace.rate) < $limit * 1000
+    otherwise: '"It closes idle connections after \(.) s, and one slot has \($steps.moving.fullest.keys) keys. That slot could stay half moved. Run CONFIG SET timeout 0 on the masters for the move"'
+
   largest:
     diagnose: The master of the second shard has room for the largest key
     expect: |
@@ -373,6 +385,19 @@ steps:
     rollback: none
     because: moved slots serve from their new shard; another `belay reshard` moves slots back
 
+  bar:                                      # they keep their old offsets, with which they could win an election
+    when: $before.members | any(.id == $inputs.from.member.shard and .claims == $inputs.slots)
+    for: { copy: members }
+    steps:
+      empty:
+        act: Keep ${copy} from taking over until it has the data of its new shard
+        when: $before.members | any(.name == $inputs.copy.name and .answered and .shard == $inputs.from.member.shard and (.reluctant | not))
+        at: ${copy}
+        run: redis config set cluster-replica-no-failover yes
+        idempotent: true
+        rollback: none
+        because: it may still be empty. Once it has the data, run CONFIG SET cluster-replica-no-failover no there
+
   covered:
     verify: All nodes agree on the slots
     at: ${to}
@@ -402,6 +427,22 @@ steps:
     within: ${patience}
     progress: '[$cluster.members[] | select(.shard == $steps.shards.to) | $steps.position.offset - (.offset // 0)] | max'
     stalled: 5m
+
+  allow:
+    when: $before.members | any(.id == $inputs.from.member.shard and .claims == $inputs.slots)
+    for: { copy: members }
+    steps:
+      again:
+        act: Allow ${copy} to take over
+        when: $before.members | any(.name == $inputs.copy.name and .answered and .shard == $inputs.from.member.shard and (.reluctant | not))
+        at: ${copy}
+        run: |
+          info=$(redis info replication) || exit
+          [ "$(field role "$info")" = master ] || [ "$(field master_link_status "$info")" = up ] || fail "it does not follow its new master, so it may be empty. See belay status"
+          redis config set cluster-replica-no-failover no
+        idempotent: true
+        rollback: none
+        because: it has the data
 
   save:                                     # the second one first: until then, only the old snapshot of the first one has the keys
     act: Let both masters save their data, if they have no append-only file

@@ -223,7 +223,7 @@ observe:
        elif $info.cluster_stats_messages_received == "0" and ($nodes | length) > 1 then "it has heard no other node since its start. Check the port of the cluster bus"
        elif $info.role != "master" and $info.master_link_status != "up" then "its link to the master is down"
        elif $nodes | any(.id == $self.master and .master != "-") then "it follows a replica, so it cannot take over. Run CLUSTER REPLICATE there with the id of the master"
-       elif $info.aof_last_write_status == "err"
+       elif $info.aof_enabled != "0" and $info.aof_last_write_status == "err"
          or ($info.rdb_last_bgsave_status == "err" and $info["stop-writes-on-bgsave-error"] == "yes" and ($info.save // "") != "")
        then (if $info.role == "master" then "it refuses writes: " else "" end) + "it cannot save its data"
        elif $info.role != "master" then null

@@ -505,7 +505,7 @@ observe:
     | (($info.used_memory // "0" | tonumber) - ($info.mem_not_counted_for_evict // "0" | tonumber)) as $memory
     | ($info.maxmemory_policy // "" | (startswith("allkeys") and ($info | keys | any(test("^db[0-9]")))) or (startswith("volatile")
         and ($info | to_entries | any((.key | test("^db[0-9]")) and (.value | test("expires=[1-9]"))))) | . and $settings["import-mode"] != "yes") as $evicts
-    | ($info.aof_last_write_status == "err"
+    | ($info.aof_enabled != "0" and $info.aof_last_write_status == "err"
         or ($info.rdb_last_bgsave_status == "err" and $settings["stop-writes-on-bgsave-error"] == "yes" and $settings.save != "")) as $unsaved
     | (if $info.loading == "1" then "it loads its data"
        elif $info.role != "master" then

@@ -1965,3 +1965,89 @@ case_recover_with_a_wrong_clock_and_an_unsaved_log() {
   says 'would delete keys before their time'
   prints 2 redis n4 dbsize
 }
+
+case_masters_that_close_idle_connections() {
+  lab 3 0
+  redis n1 "eval 'for i = 1, 60000 do redis.call(\"set\", KEYS[1] .. i, 1) end' 1 '{06S}'"
+  redis n3 config set timeout 5
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'closes idle connections after 5 s'
+  redis n3 config set timeout 300
+  belay 0 reshard n1 n2 --set slots=1 --yes
+  prints 60000 redis n2 cluster countkeysinslot 0
+}
+
+case_transactions_that_a_start_would_skip() {
+  start 0
+  local node
+  for node in $(running); do
+    on "$node" 'printf "%s\n" "user ops on >ops ~* &* +@all" "masteruser ops" "masterauth ops" >> /etc/redis/redis.conf && printf ops > /root/ops'
+    redis "$node" "acl setuser ops on '>ops' '~*' '&*' +@all"
+  done
+  for node in $(running); do redis "$node" config set masteruser ops masterauth ops; done
+  sed -i -E '/^ +n[0-9]: /s|vars: \{\}|vars: { user: ops, password_file: /root/ops }|' "$BELAY_INVENTORY"
+  on n4 'printf "%s\n" "appendonly yes" "user default off" >> /etc/redis/redis.conf && systemctl restart redis-server'
+  eventually 60 "$program" status
+  belay 0 plan restart-node n4
+  on n1 'printf "multi\nset b 1\nset {b}2 2\nexec\nwait 1 5000\n" | REDISCLI_AUTH=lab redis-cli'
+  belay 4 restart-node n4 --yes
+  says 'would skip the transactions'
+  on n4 "sed -i 's/^user default off/& ~* +@all/' /etc/redis/redis.conf && REDISCLI_AUTH=ops redis-cli --user ops acl setuser default '~*' +@all"
+  belay 0 restart-node n4 --yes
+}
+
+take_over_with_any_data() {
+  local node
+  for node in $(running) "$@"; do on "$node" 'echo cluster-replica-validity-factor 0 >> /etc/redis/redis.conf'; done
+  for node in $(running); do redis "$node" config set cluster-replica-validity-factor 0 appendonly yes && on "$node" 'echo appendonly yes >> /etc/redis/redis.conf'; done
+}
+
+case_old_replica_that_would_take_over() {
+  start 0
+  take_over_with_any_data
+  on n4 'systemctl stop redis-server'
+  write_data
+  on n1 'systemctl stop redis-server'
+  eventually 60 eval 'redis n2 cluster nodes | grep "master,fail "'
+  belay 4 restart-node n4 --yes
+  says 'would take over and erase them'
+  on n1 'systemctl start redis-server'
+  eventually 60 data_is_whole
+  on n4 'systemctl start redis-server'
+  eventually 60 "$program" status
+  belay 0 restart-node n4 --yes
+}
+
+case_empty_replica_that_would_take_over() {
+  lab 3 1
+  take_over_with_any_data n4
+  write_data
+  redis n1 config set repl-diskless-sync yes repl-diskless-sync-delay 60
+  "$program" add-node n4 --set beside=n1 --set patience=40s --yes >run.log 2>&1 &
+  local run=$!
+  eventually 120 knows_a_replica n2 n4
+  on n1 'systemctl stop redis-server'
+  wait "$run" || true
+  on n1 'systemctl start redis-server'
+  eventually 60 data_is_whole
+}
+
+case_new_replica_may_take_over_afterwards() {
+  lab 3 1
+  take_over_with_any_data n4
+  belay 0 add-node n4 --set beside=n1 --yes
+  says 'Keep it from taking over'
+  prints no eval 'redis n4 config get cluster-replica-no-failover | tail -n 1'
+}
+
+case_emptied_shard_that_would_take_over() {
+  start 0
+  write_data
+  redis n2 config set repl-diskless-sync yes repl-diskless-sync-delay 25
+  "$program" reshard n1 n2 --set slots=5461 --yes >run.log 2>&1 &
+  local run=$! node
+  for node in n1 n4; do eventually 400 eval "redis n3 cluster nodes | grep -F $(address $node): | grep 'slave,nofailover'"; done
+  wait "$run" || { cat run.log && false; }
+  for node in n1 n4; do prints no eval "redis $node config get cluster-replica-no-failover | tail -n 1"; done
+  data_is_whole
+}
