@@ -37,7 +37,7 @@ import Transport
       if request.command.hasSuffix("\nforces_new") { return printed("false") }
       if request.command.hasSuffix("\nexpired_certificates") { return printed("") }
       if request.command.hasSuffix("then echo no; fi") { return printed("") }
-      let asksEtcd = request.command.contains("metrics | sed") || request.command.hasSuffix("alarm list")
+      let asksEtcd = request.command.contains("metrics | sed") || request.command.contains("alarm list ;;")
       if stopped.contains(node), asksEtcd {
         return .answer(CommandResult(exit: .status(1), stdout: CapturedOutput(bytes: [], total: 0)))
       }
@@ -46,7 +46,7 @@ import Transport
           "\"Version\" : \"\(versions[node] ?? "3.4.23")\"\n\"DBSize\" : \(sizes[node] ?? 20480)\n\"Quota\" : 2.147483648e+09\n"
         )
       }
-      if request.command.hasSuffix("alarm list") { return printed(alarms) }
+      if request.command.contains("alarm list ;;") { return printed(alarms) }
       if request.command.contains("df -P") {
         return printed("/dev/vda1 41152736 9876543 29167232 \(used[node] ?? 26)% /var/lib\n")
       }

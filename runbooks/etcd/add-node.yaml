@@ -16,7 +16,9 @@ steps:
     diagnose: etcd is installed there, is not running and has no data
     needs: []
     at: ${node}
-    run: check_spare
+    run: |
+      check_spare || exit
+      [ ! -d ${node.data_dir}/proxy ] || fail "etcd would start as a proxy there. Move" ${node.data_dir}/proxy aside
 
   settings: { use: etcd/check-settings, with: { node: "${node}" } }
 

@@ -8,8 +8,9 @@ steps:
   valid:
     diagnose: No certificate of a member has expired
     when: $inputs.effect != "start" and ($before.members | any(.name == $inputs.node.name and .healthy and (.peer_url | contains("https"))))
-    at: healthy
-    run: expired_certificates
+    at: members                             # belay cannot ask a member with an expired certificate, but it may serve
+    unreachable: skip
+    run: '[ ${here.member.health} = unhealthy ] || expired_certificates'
     expect: . == ""
     otherwise: '"\(split("\n")[0]) has expired, so \($inputs.node.name) could not connect again. Replace that file first: etcd reads a certificate at once, and an authority when it starts"'
 

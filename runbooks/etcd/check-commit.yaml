@@ -6,7 +6,7 @@ inputs:
 steps:
   commits:                                  # `alarm list` goes through the log. A member can apply one entry before it has written it
     diagnose: The others write their logs, so the quorum does not need ${node}
-    when: $before.voters | any(.name == $inputs.node.name and .healthy)
+    when: $before.voters | any(.name == $inputs.node.name and .health != "unhealthy")
     at: healthy - ${node}
     empty: ok
     run: |

@@ -7,7 +7,7 @@ inputs:
 steps:
   others:
     diagnose: The other members have their data, and room for more
-    when: $inputs.effect != "promote" and ($before.voters | any(.name == $inputs.node.name and .healthy))
+    when: $inputs.effect != "promote" and ($before.voters | any(.name == $inputs.node.name and .health != "unhealthy"))
     at: healthy - ${node}
     empty: ok
     run: check_own_room

@@ -24,7 +24,9 @@ steps:
     diagnose: No member has raised an alarm
     needs: []
     at: members
-    run: etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s alarm list
+    run: |                                  # a learner refuses this question
+      state=$(etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s endpoint status) || exit
+      case $state in *', false, true, '*) ;; *) etcdctl --endpoints=${here.client_url} --dial-timeout=2s --command-timeout=3s alarm list ;; esac
     out:
       raised: '[split("\n")[] | select(. != "")]'
     timeout: 10s

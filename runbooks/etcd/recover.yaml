@@ -121,7 +121,7 @@ steps:
     otherwise: |
       def position($name): [$steps.logs.nodes[]? | select(.node == $name).index][0];
       if (position($inputs.keep.name) // "") != "" and (position($each.name) // .) != "" then "\($each.name) has a newer log than \($inputs.keep.name): keep \($each.name)"
-      else "\($each.name) has data, and belay cannot compare it with that of \($inputs.keep.name): both must answer. Start etcd on both first: they may be a majority. To give its data up, move it away there" end
+      else "\($each.name) has data, and belay cannot compare it with that of \($inputs.keep.name): both must answer, and etcd answers only once it has had a leader. Start it on each node with data: they may be a majority. To give its data up, move it away there" end
 
   room: { use: common/check-room, with: { node: "${keep}", data: "${keep.data_dir}/member", to: "${keep.data_dir}", reserve: 150000000 } }   # two log files
 

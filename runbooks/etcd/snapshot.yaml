@@ -47,7 +47,7 @@ steps:
       etcdctl --endpoints=${here.client_url} snapshot save snapshot.db
       set -- snapshot restore snapshot.db --data-dir data
       if type etcdutl >/dev/null 2>&1; then etcdutl "$@"; else etcdctl "$@"; fi
-      etcd --data-dir data --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 --advertise-client-urls unix://client:0 > log 2>&1 &
+      env -i PATH="$PATH" etcd --data-dir data --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 --advertise-client-urls unix://client:0 > log 2>&1 &
       trial=$!
       unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
       restored=$(revision unix://client:0)

@@ -159,7 +159,20 @@ before_run: |
   }
   serves_http() {             # prints yes, or no if etcd answers with an error
     said=$(page ${here.client_url}/v3/cluster/member/list --data '{}' 2>&1)
-    case $? in 0) echo yes ;; 22) echo no ;; *) fail "belay could not check whether it serves the HTTP API: $said" ;; esac
+    case $?,$said in
+      0,*) echo yes ;;
+      22,*'error: 400'*)      # with users, etcd refuses each certificate that has a name. The API needs a lasting connection to its own port
+        # belay: allow fixed-sleep because a handshake that fails is over by then
+        first=$(calls_to_itself) && sleep 0.5 && second=$(calls_to_itself) || exit
+        if [ -n "$(printf '%s\n' $first $second | sort | uniq -d)" ]; then echo yes; else echo no; fi ;;
+      22,*) echo no ;;
+      *) fail "belay could not check whether it serves the HTTP API: $said" ;;
+    esac
+  }
+  calls_to_itself() {         # prints the sockets of etcd that are connected to a client port
+    sockets=$(for name in $(grep -lsx etcd /proc/[0-9]*/comm); do find "$${name%/comm}/fd" -lname 'socket:*' -printf '%l ' 2>/dev/null; done)
+    [ -n "$sockets" ] || fail "belay finds no process of etcd, so it could not check whether it serves the HTTP API"
+    awk -v port=":$(printf %04X ${here.client_port})" -v own="$sockets" '$4 == "01" && index($3, port) && index(own, "[" $10 "]") { print $10 }' /proc/net/tcp*
   }
   check_own_room() {          # of a running member. Its settings may have changed since its start
     places=$(find_log 2>/dev/null && echo "$log $data/member/snap")

@@ -2678,3 +2678,51 @@ case_firewall_for_the_user_of_etcd() {
   belay 4 restart-node n2 --yes
   says 'cannot open a new connection to n3'
 }
+
+case_unknown_member_that_still_serves() {
+  start 0
+  on n2 'mv /etc/etcd/pki/client.key /srv/client.key'
+  local before
+  before=$(on n2 'systemctl show -P MainPID etcd')
+  belay 4 restart-node n2 --yes
+  says 'n2 may still serve'
+  prints "$before" on n2 'systemctl show -P MainPID etcd'
+  belay 0 plan restart-node n2 --override answers --because 'a test'
+  on n2 'mv /srv/client.key /etc/etcd/pki/client.key; systemctl kill -s STOP etcd'
+  belay 4 restart-node n2 --yes
+  on n2 'systemctl kill -s KILL etcd; systemctl stop etcd'
+  belay 0 restart-node n2 --yes
+}
+
+case_http_api_of_a_cluster_with_users() {
+  start 0
+  local name
+  name=$(on n1 'openssl x509 -noout -subject -in /etc/etcd/pki/client.crt' | sed 's/.*= *//')
+  etcd n1 user add root:secret
+  etcd n1 user grant-role root root
+  etcd n1 user add "$name" --no-password
+  etcd n1 user grant-role "$name" root
+  etcd n1 auth enable
+  on n3 "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=n3 -addext subjectAltName=IP:$(address n3),IP:127.0.0.1 -addext extendedKeyUsage=serverAuth -keyout /srv/own.key -out /srv/own.crt
+    sed -i 's,^ETCD_CERT_FILE=.*,ETCD_CERT_FILE=/srv/own.crt,; s,^ETCD_KEY_FILE=.*,ETCD_KEY_FILE=/srv/own.key,' /etc/default/etcd; chown etcd /srv/own.key"
+  belay 4 restart-node n3 --yes
+  says 'on n3 lacks the key usage clientAuth'
+  # Once the API is dead there, a restart takes nothing away.
+  on n3 'systemctl restart etcd'
+  on n3 'cat /srv/own.crt /etc/etcd/pki/ca.crt > /srv/both.crt'
+  on n1 'cp /etc/etcd/pki/ca.crt /srv/both.crt'
+  on n2 'cp /etc/etcd/pki/ca.crt /srv/both.crt'
+  sed -i 's|/etc/etcd/pki/ca.crt|/srv/both.crt|' "$BELAY_INVENTORY"
+  belay 0 plan restart-node n3
+}
+
+case_expired_certificate_of_an_unknown_member() {
+  lab 5 0
+  on n5 'cd /srv && : > index.txt && echo 01 > serial
+    printf "[ca]\ndefault_ca=d\n[d]\ndatabase=index.txt\nserial=serial\nnew_certs_dir=.\ndefault_md=sha256\npolicy=p\n[p]\ncommonName=optional\n" > ca.cnf
+    openssl req -new -key /etc/etcd/pki/server.key -subj /CN=n5 -out old.csr
+    openssl ca -batch -notext -selfsign -config ca.cnf -keyfile /etc/etcd/pki/server.key -in old.csr -startdate 200101000000Z -enddate 200102000000Z -out old.crt
+    cat old.crt > /etc/etcd/pki/server.crt && mv /etc/etcd/pki/client.key /srv'
+  belay 4 restart-node n2 --yes
+  says 'server.crt has expired'
+}
