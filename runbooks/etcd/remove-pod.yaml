@@ -21,6 +21,12 @@ steps:
     at: ${node}
     run: one_manifest ${directory}/manifests
 
+  unit:
+    diagnose: systemd does not start etcd on ${node}
+    at: ${node}
+    unreachable: skip
+    run: no_unit
+
   lead:
     use: etcd/move-leader
     with: { node: "${node}" }
@@ -55,6 +61,7 @@ steps:
     unreachable: later
     run: |
       one_manifest ${directory}/manifests
+      no_unit
       await_end_of_pod
       [ -e ${node.data_dir}/member ] || { echo "not needed: there is no data in" ${node.data_dir}; exit; }
       cd -P ${node.data_dir} && mv -T member member.removed-${run.id}

@@ -257,6 +257,10 @@ before_run: |
   no_pod() {                  # without its data, the first pod of kubeadm would begin a new cluster
     [ ! -e /etc/kubernetes/manifests/etcd.yaml ] || fail "the kubelet runs etcd there, so belay could not stop it. Use etcd/remove-pod, etcd/replace-pod or etcd/restart-pods"
   }
+  no_unit() {                 # without its data, a first member would begin a new cluster at the next boot
+    state=$(systemctl show -p ActiveState -p UnitFileState etcd) || exit
+    case $state in *=activ* | *=enabled*) fail "systemd starts etcd there. If it is no pod, use remove-node or replace-node. Otherwise run systemctl disable --now etcd there" ;; esac
+  }
   check_start() {
     forced=$(forces_new "$@") || exit
     [ "$forced" = false ] || fail "a start of etcd there would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER or --force-new-cluster from its settings"

@@ -2726,3 +2726,21 @@ case_expired_certificate_of_an_unknown_member() {
   belay 4 restart-node n2 --yes
   says 'server.crt has expired'
 }
+
+case_removal_of_a_pod_that_is_a_unit() {
+  start 0
+  local node
+  for node in n2 n3; do on $node "mkdir -p /etc/kubernetes/manifests && echo '    - --data-dir=/var/lib/etcd/default' > /etc/kubernetes/manifests/etcd.yaml && echo '    - --name=$node' >> /etc/kubernetes/manifests/etcd.yaml"; done
+  belay 4 run etcd/remove-pod n1 --yes
+  says 'systemd starts etcd there'
+  prints 3 voters
+}
+
+case_setting_of_two_words() {
+  start 1
+  local node
+  for node in n1 n2 n3; do on $node "echo 'ETCD_PEER_CERT_ALLOWED_CN=\"etcd peer\"' >> /etc/default/etcd"; done
+  on n4 "echo 'ETCD_PEER_CERT_ALLOWED_CN=\"etcd staging\"' >> /etc/default/etcd"
+  belay 4 add-node n4 --yes
+  says 'Only n4 has ETCD_PEER_CERT_ALLOWED_CN=etcd_staging'
+}
