@@ -89,12 +89,16 @@ extension RunMachine {
         + (open.first.map { ", or without \($0.node): \(next) --skip \($0.node) --because \"…\"" } ?? ""))
   }
 
-  /// No rollback moves leadership back.
+  /// No rollback moves leadership back. With shards, each one has a leader.
   private var newLeader: [String] {
-    guard let old = plan.before?.membership?.leader?.label, let new = lastMembership?.leader?.label,
-      old != new
-    else { return [] }
-    return ["\(new) leads now, not \(old)"]
+    func leaders(_ membership: Membership?) -> [String] {
+      membership?.leader.map { [$0.label] } ?? membership?.members.filter(\.leads).map(\.label) ?? []
+    }
+    let (old, new) = (leaders(plan.before?.membership), leaders(lastMembership))
+    let (gained, lost) = (new.filter { !old.contains($0) }, old.filter { !new.contains($0) })
+    guard !gained.isEmpty, !lost.isEmpty else { return [] }
+    let verb = gained.count == 1 ? "leads" : "lead"
+    return ["\(gained.joined(separator: ", ")) \(verb) now, not \(lost.joined(separator: ", "))"]
   }
 
   /// The members that have joined during the pause of a rolling change. The plan has no turn for them.

@@ -35,10 +35,17 @@ steps:
 
   follows:
     verify: It serves no slots, and follows the new master
-    expect: |
+    expect: |                               # one that was ill may not be able to copy, for example with a full disk
       ($before.members | any(.name == $inputs.node.name and .healthy)) as $was_healthy
-      | $cluster.members | any(.name == $inputs.node.name and .leads == false and (.healthy or .linked and ($was_healthy | not)))
-    otherwise: '"\($inputs.node.name) is still a master, or does not follow \($steps.heir.name). Check masterauth and the log of Redis there"'
+      | [$cluster.members[] | select(.leads and .healthy).id] as $masters
+      | $cluster.members | any(.name == $inputs.node.name and .leads == false
+        and (.healthy or ($was_healthy | not) and (.linked or .role == "slave" and (.shard | IN($masters[])))))
+    otherwise: |
+      if $cluster.members | any(.name == $inputs.node.name and .leads == false)
+      then "\($inputs.node.name) is no master any more, but does not follow \($steps.heir.name). Check masterauth and the log of Redis there"
+      else "\($inputs.node.name) is still a master, or does not answer. See belay status" end
+    out:
+      todo: '[$cluster.members[] | select(.name == $inputs.node.name and (.healthy | not)) | "\(.name) is a replica now, and still not healthy: \(.why)"][0] // ""'
     within: 1m
     steady: 2
 

@@ -45,6 +45,11 @@ steps:
       slots: $inputs.from.member.shard_slots
       owned: '[$inputs.from.member.shard_slots | scan("[0-9-]+") | split("-") | map(tonumber) | last - first + 1] | add // 0'
 
+  named:                                    # if no node resolves these names, the clients may
+    diagnose: Clients can find the master of the second shard
+    expect: $before.members | all(.id != $steps.shards.to or .foreign_name == null) or any(.id == $steps.shards.from and .foreign_name != null)
+    otherwise: '$before.members[] | select(.id == $steps.shards.to) | "The cluster-announce-hostname \(.foreign_name) does not lead to \(.name), so clients may not find the moved keys. Correct that name"'
+
   versions:                                 # the keys travel in the format of the first master
     diagnose: No node of the second shard is older than the first master
     expect: |

@@ -1999,7 +1999,7 @@ case_transactions_that_a_start_would_skip() {
 take_over_with_any_data() {
   local node
   for node in $(running) "$@"; do on "$node" 'echo cluster-replica-validity-factor 0 >> /etc/redis/redis.conf'; done
-  for node in $(running); do redis "$node" config set cluster-replica-validity-factor 0 appendonly yes && on "$node" 'echo appendonly yes >> /etc/redis/redis.conf'; done
+  for node in $(running); do redis "$node" config set cluster-replica-validity-factor 0; done
 }
 
 case_old_replica_that_would_take_over() {
@@ -2049,5 +2049,55 @@ case_emptied_shard_that_would_take_over() {
   for node in n1 n4; do eventually 400 eval "redis n3 cluster nodes | grep -F $(address $node): | grep 'slave,nofailover'"; done
   wait "$run" || { cat run.log && false; }
   for node in n1 n4; do prints no eval "redis $node config get cluster-replica-no-failover | tail -n 1"; done
+  data_is_whole
+}
+
+case_renamed_command_in_the_append_only_file() {
+  start 0
+  local node
+  eventually 30 eval 'redis n4 info persistence | grep aof_rewrite_in_progress:0'
+  redis n1 set b 1
+  redis n1 flushdb
+  for node in $(running); do on "$node" "echo 'rename-command FLUSHDB \"\"' >> /etc/redis/redis.conf"; done
+  sed -i -E '/^ +n[0-9]: /s|vars: \{\}|vars: { may_differ: rename-command }|' "$BELAY_INVENTORY"
+  belay 4 restart-node n4 --yes
+  says 'its append-only file has FLUSHDB'
+  redis n4 bgrewriteaof
+  eventually 30 eval 'redis n4 info persistence | grep aof_rewrite_in_progress:0'
+  belay 0 restart-node n4 --yes
+}
+
+case_slots_for_a_master_that_clients_cannot_find() {
+  lab 3 0
+  local node
+  for node in n1 n2 n3; do
+    on $node "echo $(address $node) $node.prod.test >> /etc/hosts"
+    redis $node config set cluster-announce-hostname $node.prod.test cluster-preferred-endpoint-type hostname
+  done
+  redis n2 config set cluster-announce-hostname n2.invalid
+  eventually 60 "$program" status
+  belay 4 reshard n1 n2 --set slots=1 --yes
+  says 'n2.invalid does not lead to n2'
+  belay 0 plan reshard n1 n3 --set slots=1
+}
+
+case_failed_run_names_the_new_master() {
+  start 0
+  belay 5 move-leader n1 --yes --rehearse-failure transfer:after
+  says 'n4 leads now, not n1'
+}
+
+case_move_away_from_a_master_with_a_full_disk() {
+  start 0
+  redis n1 config set appendonly no
+  on n1 'mount -t tmpfs -o size=1m,uid=redis tmpfs /var/lib/redis/appendonlydir'
+  redis n1 config set appendonly yes
+  write_data
+  eventually 30 eval 'redis n1 info persistence | grep aof_rewrite_in_progress:0'
+  on n1 'cat /dev/zero > /var/lib/redis/appendonlydir/filler' || true
+  eventually 30 eval "! redis n1 set '{b}large' $(seq -s x 3000)"
+  belay 0 move-leader n1 --yes
+  says 'n1 is a replica now, and still not healthy'
+  prints master role n4
   data_is_whole
 }
