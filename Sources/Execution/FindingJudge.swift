@@ -97,8 +97,9 @@ struct FindingJudge {
     let reports = observation?.incomplete ?? []
     let explained = Set(
       reports.map(\.node) + (observation?.reports ?? []).filter { $0.state == .down }.map(\.node))
+    // No step reaches them, even if one has answered through a node with another address.
     let strangers = (observation?.membership?.members ?? []).filter {
-      $0.health == .unknown && $0.node == nil
+      $0.node == nil && ($0.health == .unknown || $0.isSilent != true)
     }
     return reports.map { "\($0.node): \($0.why ?? "no answer")" }
       + strangers.map { "\($0.label): this member is not in the inventory" }
