@@ -55,6 +55,11 @@ steps:
       [ "$ended" != 0 ] ||                  # systemd forgets a unit that is stopped and disabled
         ended=$(journalctl -q -n 1 -o short-unix UNIT="$(systemctl show -P Id ${node.service})" JOB_TYPE=stop JOB_RESULT=done | head -n 1 | cut -d . -f 1 | tr -dc 0-9)
       uptime=$(number uptime_in_seconds "$its") && began=$(($(date +%s) - uptime)) || exit
+      # A replica that has loaded its append-only file has a history of its own, until its first copy is complete.
+      is_new_replica() {
+        [ ${served} = true ] && [ "$(value repl-offset),$(setting ${node.config_file} appendonly)" = 0,yes ] &&
+          { [ -n "$(setting ${node.config_file} replicaof)" ] || grep -qs myself,slave "$(setting ${node.config_file} cluster-config-file | grep . || echo nodes.conf)"; }
+      }
       # It has followed this master until its stop, unless a snapshot from that moment says otherwise.
       [ ${served} = false ] || [ "$began" -ge $((ended - 3)) ] || related=yes
       [ -z "$related" ] || [ -n "$(find -L "$${file:-dump.rdb}" -newermt "@$((ended - 3))" 2>/dev/null)" ] || exit 0
@@ -66,7 +71,7 @@ steps:
           "$(field master_replid "$its")") exit 0 ;;
           "$(field master_replid2 "$its")")    # this says nothing about a newer append-only file
             [ "$(value repl-offset)" -lt "$(field second_repl_offset "$its")" ] || fail "it has newer writes than $master. $remedy" ;;
-          *) [ "$own" = 0 ] || fail "its snapshot is from a history that $master does not know. $remedy" ;;
+          *) [ "$own" = 0 ] || { [ -n "$related" ] && is_new_replica; } || fail "its snapshot is from a history that $master does not know. $remedy" ;;
         esac
         saved_at=$(stat -L -c %.9Y -- "$file") || exit
       fi

@@ -19,6 +19,7 @@ steps:
         fail "it would not start with" ${node.config_file}": $(printf '%s\n' "$said" | tail -n 3 | sed "s/^>>> '\([^ ']*\).*/(\1):/; s/ '.*'//" | paste -sd ' ' -)" ;;
       esac
 
+      check_log
       lines() { found=$(values ${node.config_file} "$1") && printf '%s\n' "$found" | sed "/^\$/d; s/^/$1 /"; }
       file=$(setting ${node.config_file} aclfile) && directory=$(setting ${node.config_file} dir) && cd "$${directory:-.}" || exit
       # The unit may forbid more than the owners of the files do.

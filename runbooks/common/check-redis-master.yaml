@@ -29,6 +29,12 @@ steps:
     within: 20s
     every: 1s
 
+  files:
+    diagnose: Its append-only file is on its disk
+    needs: []
+    at: ${to}
+    run: check_log
+
   clock:                                    # only a master lets keys expire
     diagnose: Its clock is not ahead
     needs: []

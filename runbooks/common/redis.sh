@@ -165,6 +165,23 @@ can_save() {                # a master that cannot save refuses writes
   [ "$(field rdb_last_bgsave_status "$info")" = ok ] || ! needs_snapshots ||
     fail "it cannot save its data, and would refuse writes as the master. Repair its disk and run BGSAVE, or run CONFIG SET stop-writes-on-bgsave-error no"
 }
+lost_log() (                # prints yes if a part of the append-only file is deleted. Redis writes on, and notices nothing
+  process=$(systemctl show -P MainPID ${here.service}) || exit
+  lacks() {
+    find "/proc/$process/fd" -lname '*.aof*' -printf '%l\n' 2>/dev/null | while read -r file; do
+      case $file in *'.aof (deleted)') echo yes ;; *.incr.aof)
+        list=/proc/$process/root$${file%.*.incr.aof}.manifest
+        [ -f "$list" ] || { echo yes; continue; }
+        awk '$1 == "file" && $6 != "h" && $2 !~ /^"/ { print $2 }' "$list" | while read -r part; do [ -e "$${list%/*}/$part" ] || echo yes; done ;;
+      esac
+    done | grep -q yes
+  }
+  ! lacks || ! lacks || echo yes    # twice, because a rewrite may have ended just now
+)
+check_log() {
+  lost=$(lost_log) || exit
+  [ -z "$lost" ] || fail "a part of its append-only file is deleted, so it would start without its keys, or not at all. Run BGREWRITEAOF there. Its directory must exist"
+}
 needs_snapshots() {         # to take writes
   stops=$(redis config get stop-writes-on-bgsave-error) && saves=$(redis config get save) || exit
   case $stops,$saves in *yes,*[0-9]) ;; *) false ;; esac

@@ -8,6 +8,13 @@ steps:
     run: redis config get appendonly save
     out: { persistent: 'test("yes|[0-9]")' }
 
+  log:
+    diagnose: Look for the append-only file on the disk
+    needs: []
+    at: members
+    run: lost_log
+    out: { lost: . == "yes" }
+
   last_save:
     diagnose: Read the result of the last snapshot
     needs: []
@@ -103,6 +110,11 @@ findings:
     when: '[$cluster.members[] | select(.stale_file != null)]'
     means: ${it.name} runs with another appendonly than its file has, so it would load an old ${it.stale_file} after a crash
     mend: redis-cli config rewrite
+  log_deleted:
+    severity: critical
+    when: '[$steps.log.nodes[] | select(.ok and .lost)]'
+    means: a part of the append-only file of ${it.node} is deleted, so it would start without its keys, or not at all
+    mend: redis-cli bgrewriteaof
   save_fails:
     when: '[$steps.last_save.nodes[] | select(.ok and .failed)]'
     means: ${it.node} could not save its last snapshot, so a crash could bring back old keys. Check its disk and its log

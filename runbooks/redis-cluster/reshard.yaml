@@ -216,7 +216,7 @@ steps:
   saving:
     diagnose: Read how each node saves its data
     at: members
-    run: redis config get appendonly && redis config get save
+    run: check_log && redis config get appendonly && redis config get save
     out: { aof: 'contains("yes")', points: '[scan("([0-9]+) ([0-9]+)") | map(tonumber)]' }
 
   durable:

@@ -23,6 +23,13 @@ steps:
     timeout: 10s
     out: { state: 'split("\n") | unique | join(", ")' }
 
+  log:
+    diagnose: Look for the append-only file on the disk
+    needs: []
+    at: members
+    run: lost_log
+    out: { lost: . == "yes" }
+
   last_save:
     diagnose: Read the result of the last snapshot
     needs: []
@@ -153,6 +160,11 @@ findings:
     means: Redis or its sentinel does not start when ${it.node} boots
     evidence: $it.state
     mend: ssh ${it.node} systemctl enable redis-server redis-sentinel
+  log_deleted:
+    severity: critical
+    when: '[$steps.log.nodes[] | select(.ok and .lost)]'
+    means: a part of the append-only file of ${it.node} is deleted, so it would start without its keys, or not at all
+    mend: redis-cli bgrewriteaof
   save_fails:
     when: '[$steps.last_save.nodes[] | select(.ok and .failed)]'
     means: ${it.node} could not save its last snapshot, so a crash could bring back old keys. Check its disk and its log

@@ -2101,3 +2101,45 @@ case_move_away_from_a_master_with_a_full_disk() {
   prints master role n4
   data_is_whole
 }
+
+case_append_only_file_that_is_deleted() {
+  start 0
+  write_data
+  eventually 30 eval 'redis n4 info persistence | grep aof_rewrite_in_progress:0'
+  on n4 'rm /var/lib/redis/appendonlydir/*.base.rdb'
+  belay 4 restart-node n4 --yes
+  says 'append-only file is deleted'
+  on n4 'rm /var/lib/redis/appendonlydir/*'
+  belay 4 move-leader n1 --yes
+  says 'append-only file is deleted'
+  belay 4 diagnose lab
+  says log_deleted
+  redis n4 bgrewriteaof
+  eventually 30 eval 'redis n4 info persistence | grep aof_rewrite_in_progress:0'
+  belay 0 plan move-leader n1
+}
+
+case_rollback_during_the_first_copy() {
+  start 0
+  write_data
+  redis n1 config set repl-diskless-sync yes repl-diskless-sync-delay 300
+  "$program" restart-node n4 --set patience=15s --yes >run.log 2>&1 &
+  local run=$!
+  eventually 300 grep -E 'undone +rolling.n4.stop|undo +rolling.n4.stop|NOT UNDONE' run.log
+  redis n1 config set repl-diskless-sync-delay 0
+  wait "$run" || cat run.log
+  prints active on n4 'systemctl is-active redis-server'
+  eventually 60 "$program" status
+}
+
+case_names_in_place_of_addresses() {
+  lab 3 0
+  local node other
+  for node in n1 n2 n3; do
+    for other in n1 n2 n3; do on $node "echo $(address $other) $other.test >> /etc/hosts"; done
+    sed -i -E "/^ +$node: /s|address: ([0-9.]+)|address: $node.test, ssh: { host: \1 }|" "$BELAY_INVENTORY"
+  done
+  belay 4,10 diagnose lab
+  says 'this member is not in the inventory'
+  never_says 'Nothing found'
+}
