@@ -84,7 +84,9 @@ package struct Receipt: Sendable, Hashable {
     let rest = CapturedOutput(
       bytes: Array(printed.prefix(outputLimit)), total: printed.count + result.stdout.total - bytes.count)
     guard words.first == "belay-receipt", words.count > 1, result.exit.isSuccess else {
-      let reason = "the receipt could not be kept on the node: \(result.failureText)"
+      // dash calls each failed write an I/O error.
+      let help = result.failureText.contains("I/O error") ? ". Its disk may be full: make room there" : ""
+      let reason = "the receipt could not be kept on the node: \(result.failureText)\(help)"
       let isCertain = result.exit == .status(notStarted) && words.isEmpty
       return (isCertain ? .notStarted(reason: reason) : .unknown(reason: reason), .init())
     }

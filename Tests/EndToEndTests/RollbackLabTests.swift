@@ -37,7 +37,8 @@ extension EndToEndTests.OnOneLab {
       let belay = try lab.belay()
       let members = try await lab.memberList()
       let node = try await lab.spareState("n4")
-      #expect(try await belay.run("add-node", "n4", "--yes").exit == 0)
+      let added = try await belay.run("add-node", "n4", "--yes")
+      try #require(added.exit == 0, "\(added)")
       let plan = try await belay.run("rollback", "last", "--plan")
       #expect(plan.exit == 0, "\(plan)")
       for text in [
