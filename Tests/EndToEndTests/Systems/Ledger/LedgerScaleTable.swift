@@ -34,7 +34,7 @@ extension LedgerTable {
       faults: [
         ProcedureFault(
           what: "the number of voters would be even", command: ["scale-out", "n4"], exit: 4,
-          says: ["% 2 == 1"], calls: ["JoinCluster": 0]),
+          says: ["Their number must be odd"], calls: ["JoinCluster": 0]),
         ProcedureFault(
           what: "the log of the second one does not grow", trouble: [.standIn("stuck n5")], exit: 5,
           says: ["FAILED one.n5.node.caught_up"], calls: ["JoinCluster": 2, "LeaveCluster": 2]),
