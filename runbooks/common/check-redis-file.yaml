@@ -60,14 +60,16 @@ steps:
       done
       [ -z "$file" ] || [ -z "$(lines user)" ] || fail "it would not start with both an aclfile and user lines. Delete those lines from" ${node.config_file}
       if [ -z "$file" ]; then saved=$(lines user) || exit; else saved=$(as_server cat -- "$file") || fail "it would not start: it cannot read its aclfile"; fi
-      gone=$(lines rename-command | tr -d "\"'" | awk '{ printf " %s ", toupper($2) }')
-      [ -z "$gone" ] || [ -z "$${logs:-}" ] || {
-        used=$(as_server find -H "./$${logs#./}" -name '*.incr.aof' -exec awk -v gone="$gone" '{ sub(/\r$/, "") }
-          NR == head + 2 && index(gone, " " toupper($0) " ") { print toupper($0); exit } /^[*][0-9]+$/ { head = NR }' {} + 2>/dev/null)
-        [ -z "$used" ] || fail "it would not start: its append-only file has $used, which its configuration renames. Run BGREWRITEAOF there first"; }
+      logged() {                            # COMMANDS: prints one of them that is in the append-only file
+        [ -n "$1" ] && [ -d "$${logs:-}" ] || return 0
+        as_server find -H "./$${logs#./}" -name '*.incr.aof' -exec awk -v wanted=" $1 " '{ sub(/\r$/, "") }
+          NR == head + 2 && $0 != "" && index(wanted, " " toupper($0) " ") { print toupper($0); exit } /^[*][0-9]+$/ { head = NR }' {} + ||
+          fail "belay could not read its append-only file in $PWD/$logs, so it cannot tell whether Redis would load it"
+      }
+      used=$(logged "$(lines rename-command | tr -d "\"'" | awk '{ printf "%s ", toupper($2) }')") || exit
+      [ -z "$used" ] || fail "it would not start: its append-only file has $used, which its configuration renames. Run BGREWRITEAOF there first"
       # Some versions load a transaction with the rights of the user default, and skip it without them.
-      replays=$(! printf '%s\n' "$saved" | grep -qE '^ *user +.?default' || [ -z "$${logs:-}" ] ||
-        as_server find -H "./$${logs#./}" -name '*.incr.aof' -exec grep -laim 1 '^MULTI.$' {} + 2>/dev/null)
+      replays=$(! printf '%s\n' "$saved" | grep -qE '^ *user +.?default' || logged MULTI) || exit
       trial=$(as_server mktemp -d) && cd / || exit
       ask_trial() { as_server env REDISCLI_AUTH="$trial" timeout 5 ${node.product}-cli -e -s "$trial/socket" --user belay-trial "$@" 2>/dev/null; }    # any password
       trap 'ask_trial shutdown nosave; wait; as_server find "$trial" -delete' EXIT

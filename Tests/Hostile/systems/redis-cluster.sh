@@ -2062,6 +2062,10 @@ case_renamed_command_in_the_append_only_file() {
   sed -i -E '/^ +n[0-9]: /s|vars: \{\}|vars: { may_differ: rename-command }|' "$BELAY_INVENTORY"
   belay 4 restart-node n4 --yes
   says 'its append-only file has FLUSHDB'
+  on n4 "printf '%s\\n' '#!/bin/sh' 'case \$* in *.incr.aof) exit 2 ;; esac' 'exec /usr/bin/awk \"\$@\"' > /usr/local/bin/awk && chmod +x /usr/local/bin/awk"
+  belay 4 restart-node n4 --yes
+  says 'could not read its append-only file'
+  on n4 'rm /usr/local/bin/awk'
   redis n4 bgrewriteaof
   eventually 30 eval 'redis n4 info persistence | grep aof_rewrite_in_progress:0'
   belay 0 restart-node n4 --yes
