@@ -156,7 +156,7 @@ enum ChainfireTable {
             .run(
               "sed -i.kept 's/^bootstrap = .*/bootstrap = true/' /etc/centra-cloud/chainfire.toml", on: "n4",
               cure: "cd /etc/centra-cloud && mv chainfire.toml.kept chainfire.toml")
-          ], exit: 5, says: ["FAILED join_learner"], calls: ["member-promote": 0]),
+          ], exit: 4, says: ["it has bootstrap = true"], calls: ["member-add": 0, "member-promote": 0]),
       ]),
     Procedure(
       runbook: "chainfire/promote",
