@@ -167,6 +167,7 @@ can_save() {                # a master that cannot save refuses writes
 }
 lost_log() (                # prints yes if a part of the append-only file is deleted. Redis writes on, and notices nothing
   process=$(systemctl show -P MainPID ${here.service}) || exit
+  [ "$process" = 0 ] || readlink "/proc/$process/cwd" >/dev/null || fail "belay could not see the open files of Redis, so it cannot check the append-only file. It needs root there"
   lacks() {
     find "/proc/$process/fd" -lname '*.aof*' -printf '%l\n' 2>/dev/null | while read -r file; do
       case $file in *'.aof (deleted)') echo yes ;; *.incr.aof)

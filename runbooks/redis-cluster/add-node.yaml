@@ -78,15 +78,12 @@ steps:
     when: $inputs.role == "replica"
     with: { beside: "${beside}" }
 
-  eager:                                    # with another factor, Redis elects no replica that has had no link
+  eager:
     diagnose: Read whether it could take over before it has the data
     when: $inputs.role == "replica"
     at: ${node}
-    run: |
-      factor=$(setting ${node.config_file} cluster-replica-validity-factor) && old=$(setting ${node.config_file} cluster-slave-validity-factor) || exit
-      new_name=$(setting ${node.config_file} cluster-replica-no-failover) && old_name=$(setting ${node.config_file} cluster-slave-no-failover) || exit
-      echo "$${factor:-$old},$${new_name:-$old_name}"
-    out: { could: 'IN("0,", "0,no")' }
+    run: if takes_over_unlinked; then echo yes; fi
+    out: { could: '. == "yes"' }
 
   start:
     act: Start and enable Redis on it

@@ -34,19 +34,18 @@ steps:
         remedy="But it may also have missed writes, so do not promote it unseen. To keep the files here, stop Redis there and try again"
       fail "its replica $waiting still runs, and may have newer data than the files here. $remedy"
 
-  stale:                                    # with another factor, Redis elects no replica that has had no link since its start
+  stale:
     diagnose: If it is a replica, it would not take over with old data
     at: ${node}
     run: |
-      factor=$(setting ${node.config_file} cluster-replica-validity-factor) && old=$(setting ${node.config_file} cluster-slave-validity-factor) || exit
-      [ "$${factor:-$old}" = 0 ] && [ "$(setting ${node.config_file} cluster-replica-no-failover)" != yes ] || exit 0
+      takes_over_unlinked || exit 0
       directory=$(setting ${node.config_file} dir) && list=$(setting ${node.config_file} cluster-config-file) && cd "$${directory:-.}" || exit
       master=$(awk '$3 ~ /myself/ { id = $4 } { sub(/@.*/, "", $2); places[$1] = $2 } END { print places[id] }' "$${list:-nodes.conf}") || exit
       [ -n "$master" ] && ! said=$(at "$master" role 2>&1) || exit 0
       echo "$master"
     expect: '. as $place | . == "" or $cluster.agreed and ($cluster.members | any(.place == $place and (.leads | not)))'
     otherwise: |
-      "Its master \(.) does not answer, and may have newer writes. With cluster-replica-validity-factor 0, \($inputs.node.name) would take over and erase them. Start that master first. If it is lost, override this guard"
+      "Its master \(.) does not answer, and may have newer writes. With cluster-replica-validity-factor 0, \($inputs.node.name) would take over and erase them. Start that master first. If it is lost, start Redis here with systemctl"
 
   old_keys:                                 # it has no master that would replace them
     diagnose: If it is a master without slots, it would load no old keys

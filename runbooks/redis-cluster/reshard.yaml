@@ -67,6 +67,7 @@ steps:
     expect: $steps.shards.owned >= $inputs.slots
     otherwise: '"The shard of \($inputs.from.name) has only \($steps.shards.owned) slots"'
     out:
+      first: '[$inputs.slots, $steps.shards.owned - 1] | min'
       todo: |
         if $steps.shards.owned > $inputs.slots or ([$before.members[] | select(.leads or .id == $steps.shards.to)] | length) > 3 then ""
         else "Only masters with slots vote, and fewer than three are left. No replica can take over from a failed master until a third one has slots" end
@@ -369,28 +370,16 @@ steps:
     otherwise: '"A node of these shards has failed, restarted or changed during the checks. See belay status, and plan again"'
 
   move:
-    act: Move ${slots} slots
+    act: Move ${steps.enough.first} slots
+    when: $steps.enough.first > 0
     at: ${to}
-    # belay: allow text-may-run because the values are a number and an address from the observation
-    run: |
-      owned() { at ${steps.masters.to} cluster nodes | awk '$3 ~ /myself/ { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) sum += $i ~ /-/ ? substr($i, index($i, "-") + 1) - $i + 1 : 1; print sum + 0 }' | grep .; }
-      secret=$(password) && before=$(owned) && more=${slots} && began=$(life_of ${steps.masters.to}) && source=$(life_of ${steps.masters.from}) || exit
-      # valkey-cli also ends with 0 if a move has failed.
-      said=$(client 0 ${to.user} "$secret" ${to.address}:${to.port} --cluster reshard ${to.address}:${to.port} --cluster-yes \
-        --cluster-from ${steps.shards.from} --cluster-to ${steps.shards.to} --cluster-slots ${slots} --cluster-pipeline ${steps.in_time.batch} 2>&1) &&
-        # belay: allow text-in-arithmetic because awk prints only its sum
-        [ "$(owned)" = $((before + more)) ] && exit
-      said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
-      [ "$(life_of ${steps.masters.from} 2>/dev/null)" = "$source" ] && [ "$(at ${steps.masters.from} role | head -n 1)" = master ] ||
-        fail "$said The first shard has lost its master, or that has restarted. Its last writes may be lost, and a new master does not know the half-moved slot. Check your data, and do what belay status says before you fix that slot"
-      [ "$(life_of ${steps.masters.to} 2>/dev/null)" = "$began" ] ||
-        fail "$said The second master has restarted or does not answer, so moved keys and its own last writes may be lost. Check your data, and then run redis-cli --cluster fix" ${to.address}:${to.port}
-      fail "$said A slot may be half moved: remove the cause, wait until belay status is healthy, then run redis-cli --cluster fix" ${to.address}:${to.port}
+    # belay: allow text-may-run because the values are numbers, and identifiers and addresses from the observation
+    run: move_slots ${steps.masters.from} ${steps.shards.from} ${steps.masters.to} ${steps.shards.to} ${steps.enough.first} ${steps.in_time.batch}
     timeout: ${patience}
     rollback: none
     because: moved slots serve from their new shard; another `belay reshard` moves slots back
 
-  bar:                                      # they keep their old offsets, with which they could win an election
+  bar:                                      # after the last slot they are empty replicas, and could win an election with their old offsets
     when: $before.members | any(.id == $inputs.from.member.shard and .claims == $inputs.slots)
     for: { copy: members }
     steps:
@@ -400,8 +389,17 @@ steps:
         at: ${copy}
         run: redis config set cluster-replica-no-failover yes
         idempotent: true
-        rollback: none
-        because: it may still be empty. Once it has the data, run CONFIG SET cluster-replica-no-failover no there
+        rollback: { run: allow_failover }
+
+  last:
+    act: Move the last slot
+    when: $before.members | any(.id == $inputs.from.member.shard and .claims == $inputs.slots)
+    at: ${to}
+    # belay: allow text-may-run because the values are a number, and identifiers and addresses from the observation
+    run: move_slots ${steps.masters.from} ${steps.shards.from} ${steps.masters.to} ${steps.shards.to} 1 ${steps.in_time.batch}
+    timeout: ${patience}
+    rollback: none
+    because: it serves from its new shard; another `belay reshard` moves slots back
 
   covered:
     verify: All nodes agree on the slots
@@ -441,10 +439,7 @@ steps:
         act: Allow ${copy} to take over
         when: $before.members | any(.name == $inputs.copy.name and .answered and .shard == $inputs.from.member.shard and (.reluctant | not))
         at: ${copy}
-        run: |
-          info=$(redis info replication) || exit
-          [ "$(field role "$info")" = master ] || [ "$(field master_link_status "$info")" = up ] || fail "it does not follow its new master, so it may be empty. See belay status"
-          redis config set cluster-replica-no-failover no
+        run: allow_failover
         idempotent: true
         rollback: none
         because: it has the data

@@ -124,6 +124,55 @@ before_run: |
   check_away() {              # LOST_PLACE. Redis may be back before SSH is, and deletes its keys when another master takes their slots
     is_off "$1" || [ "$(at "$1" dbsize 2>&1)" = 0 ] || fail "$1 runs again, and may have the keys that this run gives up. To keep them, do not resume. To give them up, stop Redis there first"
   }
+  takes_over_unlinked() {     # with another factor, Redis elects no replica that has had no link since its start
+    factor=$(setting ${here.config_file} 'cluster-[a-z]+-validity-factor') && barred=$(setting ${here.config_file} 'cluster-[a-z]+-no-failover') || exit
+    [ "$factor" = 0 ] && [ "$barred" != yes ]
+  }
+  has_data_of_shard() {
+    info=$(redis info replication) || exit
+    [ "$(field role "$info")" = master ] || { [ "$(field master_link_status "$info")" = up ] &&
+      [ "$(at "$(field master_host "$info"):$(field master_port "$info")" role | head -n 1)" = master ]; }
+  }
+  allow_failover() {
+    has_data_of_shard || fail "it does not follow its master, so it may be empty. See belay status, and try again when it is healthy"
+    redis config set cluster-replica-no-failover no
+  }
+  after_start() (             # its files lack what the master has confirmed since the stop
+    takes_over_unlinked || exit 0
+    pause() {
+      unit=$(systemctl show -p ActiveState -p Job ${here.service}) || exit
+      case $(echo "$unit" | sed -nE 's/^(ActiveState|Job)=//p' | tr -d '\n') in failed | inactive) fail "Redis has not started. See journalctl -u" ${here.service} ;; esac
+      sleep "$1"
+    }
+    # belay: allow unbounded-loop because the step has a timeout, and only the operator knows how long a start takes
+    until said=$(redis config set cluster-replica-validity-factor 10 2>&1); do
+      case $said in *NOPERM* | *ERR* | *AUTH* | *WRONGPASS*) fail "belay could not keep it from taking over with old data: $said" ;; esac
+      pause 0.1
+    done
+    echo "it has cluster-replica-validity-factor 10 until it follows its master"
+    seen=0                    # a master learns only after its start that it has been replaced
+    while [ "$seen" -lt 4 ]; do
+      if (has_data_of_shard && [ "$(field loading "$(redis info persistence)")" = 0 ]) 2>/dev/null; then seen=$((seen + 1)); else seen=0; fi
+      pause 1
+    done
+    redis config set cluster-replica-validity-factor 0
+  )
+  move_slots() {              # FROM_PLACE FROM_ID TO_PLACE TO_ID SLOTS BATCH
+    giver=$1 taker=$3
+    owned() { at "$taker" cluster nodes | awk '$3 ~ /myself/ { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) sum += $i ~ /-/ ? substr($i, index($i, "-") + 1) - $i + 1 : 1; print sum + 0 }' | grep .; }
+    secret=$(password) && before=$(owned) && began=$(life_of "$taker") && source=$(life_of "$giver") || exit
+    # valkey-cli also ends with 0 if a move has failed.
+    said=$(client 0 ${here.user} "$secret" ${here.address}:${here.port} --cluster reshard ${here.address}:${here.port} --cluster-yes \
+      --cluster-from "$2" --cluster-to "$4" --cluster-slots "$5" --cluster-pipeline "$6" 2>&1) &&
+      # belay: allow text-in-arithmetic because awk prints only its sum
+      [ "$(owned)" = $((before + $5)) ] && return
+    said=$(echo "$said" | sed -E '/^$/d; s/, with args.*//; s/[.]{4,}/.../g' | tail -n 2)    # they have the password
+    [ "$(life_of "$giver" 2>/dev/null)" = "$source" ] && [ "$(at "$giver" role | head -n 1)" = master ] ||
+      fail "$said The first shard has lost its master, or that has restarted. Its last writes may be lost, and a new master does not know the half-moved slot. Check your data, and do what belay status says before you fix that slot"
+    [ "$(life_of "$taker" 2>/dev/null)" = "$began" ] ||
+      fail "$said The second master has restarted or does not answer, so moved keys and its own last writes may be lost. Check your data, and then run redis-cli --cluster fix" ${here.address}:${here.port}
+    fail "$said A slot may be half moved: remove the cause, wait until belay status is healthy, then run redis-cli --cluster fix" ${here.address}:${here.port}
+  }
   for_slots() {               # RANGES COMMAND: prints the command for each slot, which it names as %g
     for range in $(echo "$1" | tr -c 0-9- ' '); do seq -f "$2" "$${range%-*}" "$${range#*-}"; done
   }

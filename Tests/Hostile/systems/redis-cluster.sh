@@ -2147,3 +2147,37 @@ case_names_in_place_of_addresses() {
   says 'this member is not in the inventory'
   never_says 'Nothing found'
 }
+
+case_master_fails_while_a_restarted_replica_waits_for_its_copy() {
+  start 0
+  take_over_with_any_data
+  redis n1 config set repl-diskless-sync yes repl-diskless-sync-delay 90
+  "$program" restart-node n4 --set patience=45s --yes >run.log 2>&1 &
+  local run=$!
+  eventually 120 eval 'redis n1 info replication | grep wait_bgsave'
+  write_data
+  on n1 'systemctl stop redis-server'
+  wait "$run" || cat run.log
+  on n1 'systemctl start redis-server'
+  eventually 60 data_is_whole
+  on n4 'systemctl start redis-server'
+  eventually 60 "$program" status
+  belay 0,4 rollback last --yes
+  belay 0 restart-node n4 --yes
+  prints 0 eval 'redis n4 config get cluster-replica-validity-factor | tail -n 1'
+}
+
+case_reshard_ends_before_the_emptied_shard_has_its_copy() {
+  start 0
+  write_data
+  belay 6 reshard n1 n2 --set slots=5461 --yes --rehearse-failure last:before
+  prints no eval 'redis n4 config get cluster-replica-no-failover | tail -n 1'
+  redis n2 config set repl-diskless-sync yes repl-diskless-sync-delay 40
+  belay 6 reshard n1 n2 --set slots=1 --yes --rehearse-failure last:after
+  says 'may be empty'
+  prints yes eval 'redis n4 config get cluster-replica-no-failover | tail -n 1'
+  eventually 120 "$program" status
+  belay 0,6 rollback last --yes
+  prints no eval 'redis n4 config get cluster-replica-no-failover | tail -n 1'
+  data_is_whole
+}
