@@ -9,7 +9,7 @@ package struct Observer: Sendable {
   let system: ClusterSystem
   let cluster: Cluster
   private let nodes: [NodeName: Value.Object]
-  private let transport: any CommandTransport
+  private var transport: any CommandTransport
   private let questions: [(rule: ObserveRules.Question, template: ShellTemplate)]
   private let viewQuery: Query
   private let identify: Query
@@ -18,7 +18,7 @@ package struct Observer: Sendable {
   private var doubted: Set<NodeName> = []
   /// Decides whether a rollback has restored the cluster.
   let comparison: RestorationJudge
-  let liveness: LivenessProbe
+  private(set) var liveness: LivenessProbe
 
   package init(
     system: ClusterSystem, cluster: Cluster, nodes: [NodeName: Value.Object], transport: any CommandTransport,
@@ -43,6 +43,13 @@ package struct Observer: Sendable {
     return observer
   }
 
+  func asking(through transport: any CommandTransport) -> Observer {
+    var observer = self
+    observer.transport = transport
+    observer.liveness = LivenessProbe(rules: system.observe, nodes: nodes, transport: transport)
+    return observer
+  }
+
   /// For undos: a new node that has begun a cluster of its own must not keep belay from stopping it. If the others
   /// agree only without these nodes, their answers count as unknown.
   package func doubting(_ nodes: Set<NodeName>) -> Observer {
@@ -61,7 +68,8 @@ package struct Observer: Sendable {
     var reports = first.filter { members.contains($0.node) }
     let lists = reports.compactMap { $0.view?.members }
     let isLost = lists.isEmpty || !reports.contains { $0.state == .serves }
-    let others = isLost ? Set(cluster.nodes.map(\.name)) : Set(lists.joined().compactMap(\.node))
+    let others =
+      isLost ? Set(cluster.nodes.map(\.name)) : Set(lists.joined().compactMap(\.node) + unseen(in: reports))
     reports += first.filter { !members.contains($0.node) && others.contains($0.node) }
     reports += await ask(others.subtracting(first.map(\.node)).sorted())
     // An inventory that is so far out of date may name only the smaller part of a split cluster.
@@ -87,6 +95,14 @@ package struct Observer: Sendable {
     }
     observation.noteAbsent(of: expected, except: changes, listsDead: system.observe.listsDead)
     return observation
+  }
+
+  /// The spares that a member knows and does not reach. One may be an old leader that still takes writes.
+  private func unseen(in reports: [NodeReport]) -> [NodeName] {
+    let listed = Set(reports.flatMap { $0.view?.members ?? [] }.map(\.id.rawValue))
+    let ids = reports.flatMap { $0.view?.own?["unseen"]?.arrayValue ?? [] }.compactMap(\.stringValue)
+    return Set(ids).subtracting(listed).flatMap { nodes(fitting: ["id": .string($0)]) }
+      .filter { $0.state == .spare && !changes.gone.contains($0.name) }.map(\.name)
   }
 
   /// Observes again while different revisions cannot be compared. A question may write to the log while belay still

@@ -60,7 +60,7 @@ extension RunMachine {
         happened: ([(reopening == nil ? "failed and rolled back: " : "rolled back: ") + reason] + stays
           + newLeader)
           .joined(separator: "; "),
-        undone: backwards, next: "belay show \(run)")
+        undone: backwards, todo: todoOfTransfers, next: "belay show \(run)")
     default:
       let start = reopening == nil ? "failed, and only partly rolled back" : "only partly rolled back"
       // The comparison covers only the members. It must not sound as if everything were undone.
@@ -69,7 +69,7 @@ extension RunMachine {
       return RunSummary(
         happened: "\(start): \(reason)" + (compared ?? "") + (possibleLoss.map { "; \($0)" } ?? ""),
         undone: backwards,
-        stillToUndo: pendingWork.map(\.text),
+        stillToUndo: pendingWork.map(\.text), todo: todoOfTransfers,
         next: hasUndoneAll
           ? "belay show \(run); all that can be undone is undone"
           : "belay rollback \(run)"
@@ -85,6 +85,7 @@ extension RunMachine {
       happened: "paused: \(reason); finished: \(names(keptTurns))"
         + (open.isEmpty ? "" : "; still to do: \(names(open))"),
       undone: undone, stillToUndo: pendingWork.filter { $0.kind != .later }.map(\.text),
+      todo: todoOfTransfers,
       next: next
         + (open.first.map { ", or without \($0.node): \(next) --skip \($0.node) --because \"…\"" } ?? ""))
   }
@@ -99,6 +100,13 @@ extension RunMachine {
     guard !gained.isEmpty, !lost.isEmpty else { return [] }
     let verb = gained.count == 1 ? "leads" : "lead"
     return ["\(gained.joined(separator: ", ")) \(verb) now, not \(lost.joined(separator: ", "))"]
+  }
+
+  /// The new leader stays, and so do the tasks that the check after its election has found.
+  private var todoOfTransfers: [String] {
+    let transfers = Set(plan.steps.filter { $0.effect?.kind == .transferLeadership }.map(\.id))
+    return plan.steps.filter { !transfers.isDisjoint(with: $0.needs) }
+      .flatMap { outputs[$0.id].map(toDos) ?? [] }.withoutRepetitions
   }
 
   /// The members that have joined during the pause of a rolling change. The plan has no turn for them.

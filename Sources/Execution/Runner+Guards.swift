@@ -105,8 +105,13 @@ extension Runner {
 
   private func verdicts(of calls: [GuardCall]) async -> [DeclaredVerdict] {
     var verdicts: [DeclaredVerdict] = []
+    // If another member has failed since the stop, each second that a start waits for it is an outage.
+    let hurry = calls.first { $0.effect.kind == .start }.map {
+      ImpatientTransport(world.transport, except: $0.effect.node)
+    }
     for call in await calls + repetitions(of: calls) {
-      var problem = await survey.problem(in: call)
+      var problem = await survey(hurrying: hurry).problem(in: call)
+      if problem != nil, hurry?.hasGivenUpANode == true { problem = await survey.problem(in: call) }
       while problem != nil, canAct, await hadNoNetwork() { problem = await survey.problem(in: call) }
       verdicts.append(plan.verdict(on: call, problem: problem))
     }
@@ -203,10 +208,12 @@ extension Runner {
       of: stop, among: await verdicts(of: plan.calls(of: guards, before: stop, now: now)), key, true)
   }
 
-  var survey: Survey {
+  var survey: Survey { survey(hurrying: nil) }
+
+  private func survey(hurrying hurry: ImpatientTransport?) -> Survey {
     Survey(
-      transport: world.transport, observer: observer, secrets: world.secrets, clock: world.clock,
-      atOnce: world.atOnce)
+      transport: hurry ?? world.transport, observer: hurry.map { observer?.asking(through: $0) } ?? observer,
+      secrets: world.secrets, clock: world.clock, atOnce: world.atOnce)
   }
 
   private func refusal(

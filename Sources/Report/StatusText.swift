@@ -67,6 +67,10 @@ package struct StatusText {
     let problems =
       observation.disagreements + (observation.membership?.outages ?? []) + (missing ?? []) + dangers
     lines += problems.map { "  " + paint("problem", .error) + ": \(visible($0))" }
+    let joined = cluster.nodes.filter {
+      $0.state == .spare && observation.membership?.member(of: $0.name) != nil
+    }
+    lines += joined.map { "  inventory: \($0.name) is a member now. Write `state: member` for it" }
     lines += notes.map { "  \($0.label): \(visible($0.text))" }
     return lines.joined(separator: "\n") + "\n"
   }

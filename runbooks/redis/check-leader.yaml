@@ -23,6 +23,16 @@ steps:
       "\($here.name) has replica-read-only no, so it may have other data than the master. Choose another one with --to. "
       + "Or set it to yes there, remove that node, and add it again"
 
+  forgets:                                  # Sentinel does not notice that CONFIG REWRITE fails
+    diagnose: It could delete replicaof from its file
+    at: ${to}
+    run: |
+      old=$(follows) && process=$(systemctl show -P MainPID ${here.service}) || exit
+      [ -n "$old" ] || exit 0
+      owner=$(stat -c %U "/proc/$process") && file=$(realpath -- ${here.config_file}) || exit
+      may_write "$process" "$owner" "$file" && may_write "$process" "$owner" "$${file%/*}" ||
+        fail "Redis cannot rewrite $file, so the new master would be a replica again after a restart. Give the file and its directory to $owner"
+
   sentinels:                                # an open link outlives a changed password, and a failover opens a new one
     diagnose: Each sentinel can log in to it
     at: answering

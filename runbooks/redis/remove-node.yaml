@@ -29,12 +29,22 @@ steps:
       ([$steps.dead.nodes[]? | select(.place | IN($before.members[].unseen[]?)).name] - [$inputs.node.name] | join(",")) as $names
       | "The sentinels would forget \($names) too, and no longer make it a replica when it returns. Start it first. If it must not return, add --set forget=\($names)"
 
+  no_dead_sentinel:                         # the guard `forgets` sees only those of the members
+    diagnose: No other sentinel is down
+    expect: |
+      [$before.members[].watches[]? | select(.name == $inputs.node.master).lost_sentinels[]]
+      - [$inputs.node.address, $inputs.forget[]?.address, ($before.members[].id | sub(":[0-9]+$"; ""))] == []
+    otherwise: |
+      [$before.members[].watches[]? | select(.name == $inputs.node.master).lost_sentinels[]] - [$inputs.node.address] | unique | join(", ")
+      | "The sentinel at \(.) is down. It would not forget \($inputs.node.name), and could make it a replica again later. Start it first. "
+        + "If it is gone for good, run SENTINEL RESET \($inputs.node.master) on one sentinel after the other"
+
   others:
     diagnose: Another member runs a sentinel
     expect: $cluster.members | any(.sentinel == "running" and .name != $inputs.node.name)
     otherwise: '"No other member runs a sentinel"'
     out:
-      staying: '[$before.members[] | select(.name != $inputs.node.name) | .id | sub(":[0-9]+$"; "")] | join(",")'
+      staying: '[$before.members[] | select(.name != $inputs.node.name) | .id] | join(",")'
       sentinel: '[$cluster.members[] | select(.name != $inputs.node.name)] | max_by(.watches | length).watcher // ""'
       watchers: '[$before.members[] | select(.name != $inputs.node.name and .sentinel == "running").watcher] | join(",")'
       todo: |

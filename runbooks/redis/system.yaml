@@ -305,9 +305,10 @@ before_run: |
     [ "$new" = "$1" ] || fail "Sentinel elected $new, not $1"
   }
   running() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $3 !~ /s_down|disconnected/ { print $2 }'; }
-  dead() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $3 ~ /s_down|disconnected/ { print $1 }'; }
+  # Port 0 is no server, but a backup with redis-cli --rdb.
+  dead() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $2 !~ /:0$/ && $3 ~ /s_down|disconnected/ { print $2 }'; }
   # RESET forgets all others; the sentinel then finds those that run. An old master that it has forgotten returns as a second one.
-  forget() (                  # ADDRESS, or "" for all that are down. Then those that must not be forgotten: "ADDRESS,…", "but,ADDRESS,…" or "all"
+  forget() (                  # ADDRESS, or "" for all that are down. Then those that must not be forgotten: "ADDRESS:PORT,…", "but,ADDRESS,…" or "all"
     sentinel_login
     others=$(table 'ip place flags' sentinels ${here.master}) || exit
     # The sentinels may watch different masters.
@@ -335,7 +336,7 @@ before_run: |
         [ -z "$1" ] || [ "$count" -gt "$(echo "$replicas" | grep -c .)" ] || printf '%s\n' "$peers" "$replicas" | cut -d ' ' -f 1 | grep -qxF "$1" || continue
         for other in $(dead "$replicas" "$1"); do
           case "$name ,$2," in
-            ${here.master}" ,but"*",$other,"*) ;;
+            ${here.master}" ,but"*",$${other%:*},"*) ;;
             *" ,all," | ${here.master}" ,but,"* | ${here.master}" "*",$other,"*) fail "$other is down, and the sentinels would forget it too. Start it first" ;;
           esac
         done
@@ -491,7 +492,7 @@ observe:
         sees_master: ($flags | test("s_down") | not), servers: ([$place] + [rows("replica"; $name)[][0]]),
         # After a failover, it lacks the id of the master until its next INFO, for up to 10 s.
         uninformed: ($flags == "master" and $informed != null and (($informed | tonumber) > 30000 or (($run // "" | length) < 40 and ($age // 0 | tonumber) > 15000))),
-        forgets: ($name == $node.master or ([$flags, rows("replica"; $name)[][1]] | all(runs))),    # see the function `forget`
+        forgets: ($name == $node.master or ([$flags, (rows("replica"; $name)[] | select(.[0] | endswith(":0") | not)[1])] | all(runs))),    # see the function `forget`
         sentinels: ([$node.address] + [rows("sentinel"; $name)[] | select(.[1] | runs) | .[0]]),
         lost_sentinels: [rows("sentinel"; $name)[] | select(.[1] | test("s_down")) | .[0]]
       }] as $watches
@@ -538,7 +539,7 @@ observe:
           evicts: $evicts, evicted: $info.evicted_keys, rewrites_aof: $rewrites, new_backlog: (($info.repl_backlog_size // "0" | tonumber) as $size
             | ([$info | to_entries[] | select(.key | test("^db[0-9]")).value | [scan("(?:keys|\\bexpires)=([0-9]+)")[0] | tonumber]] | transpose | map(add)) as [$keys, $expiring]
             | if $info.repl_backlog_active != "0" or $evicts and (($info.maxmemory_policy | startswith("allkeys")) or ($info.used_memory | tonumber) * $expiring / $keys > 2 * $size) then 0 else $size end),
-          unsaved: $info.unsaved, unseen: [rows("replica"; $node.master)[] | select((.[1] | test("s_down")) and .[0] != $self) | .[0]],
+          unsaved: $info.unsaved, unseen: [rows("replica"; $node.master)[] | select((.[1] | test("s_down")) and .[0] != $self and (.[0] | endswith(":0") | not)) | .[0]],
           as_master: (if $settings == null then null else {needs: $needed, aof: ($info.aof_enabled == "1"),
             policy: (if $limit > 0 then $info.maxmemory_policy else null end), events: ($settings["notify-keyspace-events"] // "")} end),
           ping_period: $settings["repl-ping-replica-period"],
@@ -556,6 +557,8 @@ observe:
             then "its link is up, but it gets nothing from its master. Check their network"
             elif $lacks_log then "it cannot write a new append-only file, so a restart may lose its keys. Make room on its disk"
             elif $has_skipped then "it has skipped writes of its master. Remove it, and add it again"
+            elif $master == $self and $limit > 0 and $memory > $limit * 0.95 and ($evicts | not) and $info.errorstat_OOM != null
+            then "it is nearly at its maxmemory, and has refused writes. Raise maxmemory"
             elif $master == $self and $settings.watchers == "0" then "no sentinel watches this master, so their clients cannot find it"
             elif $verdict // "OK" | startswith("OK") | not then "its sentinel could not replace the master: \($verdict)"
             else null end),
@@ -611,6 +614,13 @@ guards:                       # `stop` includes `restart`
     require: $target.member.leads != true or ($cluster.members | all(.leader or .barred != "is paused"))
     because: writes would wait on a replica, perhaps because of CLIENT PAUSE. Wait until that ends, or run CLIENT UNPAUSE there
     evidence: '[$cluster.members[] | select(.barred == "is paused").name] | join(", ")'
+  all_follow:                 # the master lists no replica that has lost its link, so `one_at_a_time` does not see it
+    on: stop
+    require: |
+      $target.member.healthy != true or ($before.members | all(.name != $target.name))
+      or [$cluster.members[].electable[]?] - [$cluster.members[].id] == [] and ($cluster.missing == [] or [$cluster.members[].unseen[]?] == [])
+    because: another replica does not follow the master, so ${target} may be the only one with the newest data. Repair or remove that one first
+    evidence: '[$cluster.members[] | .electable[]?, .unseen[]?] - [$cluster.members[].id] | unique | join(", ")'
   sentinels:                  # Sentinel's own check, in addition to belay's
     on: [stop, remove, wipe, transfer-leadership, join]   # an old master that is cut off would give its data to a new member
     require: $cluster.members | any(.trouble == null and (.verdict // "" | startswith("OK")))

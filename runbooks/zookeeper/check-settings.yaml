@@ -68,11 +68,12 @@ steps:
       "\([$steps.read.nodes[] | select(.values["quorum.auth.serverRequireSasl"] == "true").node] | join(", ")) would reject the others in an election. "
       + "Restart all members with quorum.auth.learnerRequireSasl=true first, and only then with serverRequireSasl"
 
+  # belay: allow lost-answer because the step `accepts` needs its answer, and `clients` that of a member
   logins:                                   # a server checks the passwords of all others only when it leads
     diagnose: Read short digests of the passwords for SASL
     when: any($steps.read.nodes[]?; .values["quorum.auth.enableSasl"] != null or .values["java.security.auth.login.config"] != null and ($before.members | all(.name != $inputs.node.name)))
     at: ["${node}", "healthy - ${node}"]
-    unreachable: skip
+    max_failures: 100%
     run: |
       lines=$(java_properties && properties) || exit
       file=$(tls_file -Djava.security.auth.login.config) && server=$(setting quorum.auth.server.saslLoginContext) && learner=$(setting quorum.auth.learner.saslLoginContext) || exit
@@ -92,8 +93,10 @@ steps:
     diagnose: It accepts the password of each other member
     expect: |
       [$steps.logins.nodes[]? | select(.node != $inputs.node.name).sends[]] as $sent
-      | all($steps.logins.nodes[]?; .node != $inputs.node.name or .sends + .accepts == [] or $sent - .accepts == [])
-    otherwise: '"As the leader, \($inputs.node.name) would reject other members. Correct the section QuorumServer in its file for JAAS"'
+      | $steps.logins.nodes == null or any($steps.logins.nodes[]; .node == $inputs.node.name and (.sends + .accepts == [] or $sent - .accepts == []))
+    otherwise: |
+      if any($steps.logins.nodes[]; .node == $inputs.node.name) then "As the leader, \($inputs.node.name) would reject other members. Correct the section QuorumServer in its file for JAAS"
+      else "belay could not read the file for JAAS on \($inputs.node.name). Check that ZooKeeper's user can read it" end
 
   clients:
     diagnose: If it is new, it accepts the clients that a member accepts

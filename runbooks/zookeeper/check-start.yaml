@@ -13,6 +13,11 @@ steps:
       data=$(setting dataDir) || exit
       [ "$(cat "$data/myid")" = ${node.server_id} ] || fail "$data/myid does not hold" ${node.server_id}". Mount its disk, or correct dataDir"
 
+  private:
+    diagnose: Its passwords stay private
+    at: ${node}
+    run: list=$(setting dynamicConfigFile) || exit; printf '%s\n' "$list" | grep -qE '[.]dynamic[.][0-9a-f]+$' || check_private
+
   stores: { use: zookeeper/check-stores, with: { node: "${node}" } }
 
   writes: { use: zookeeper/check-writes, with: { node: "${node}" } }

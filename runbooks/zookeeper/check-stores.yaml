@@ -38,6 +38,13 @@ steps:
       [ -z "$port" ] || [ "$port" = "$(tls_setting secureClientPort)" ] || case ${node.may_differ} in *secureClientPort*) ;;
         *) fail "its files would close port $port for TLS clients. Correct secureClientPort, or name it in the variable may_differ of the inventory" ;;
       esac
+      host=$(tls_setting secureClientPortAddress)
+      [ -z "$port" ] || case $host,${node.may_differ} in ,* | 0.0.0.0,* | ::,* | *,*secureClientPortAddress*) ;; *)
+        next=$(getent ahosts "$host" | awk 'NR == 1 { print $1 }') && sockets=$(ss -Hltn "sport = :$port") || exit
+        # The clients of a server that listens everywhere may use its address in the inventory, or the one that it has now.
+        [ -n "$next" ] && { [ -z "$sockets" ] || getent ahosts ${node.address} | cut -d ' ' -f 1 | grep -qxF -- "$next" || echo "$sockets" | tr -d ']' | grep -qF -e " $next:$port " -e ":$next:$port " -e "[$next:$port "; } ||
+          fail "it would accept TLS clients only at $host ($${next:-which it cannot resolve}). Correct secureClientPortAddress or /etc/hosts, or name that setting in the variable may_differ of the inventory" ;;
+      esac
       for store in ssl.keyStore ssl.trustStore ssl.quorum.keyStore ssl.quorum.trustStore; do
         file=$(tls_file $store.location) && secret=$(tls_setting $store.password) && secret_file=$(tls_file $store.passwordPath) || exit
         [ -n "$file" ] || continue

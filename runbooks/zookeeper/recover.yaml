@@ -130,7 +130,12 @@ steps:
     expect: |
       $steps.named.voters as $voters | ($voters - [$steps.ages.nodes[] | select(.changed == 0).node]) as $with_logs
       | ([$steps.others.nodes[] | select(.position != [-1] and (.node | IN($with_logs[])))] | length) * 2 <= ($voters | length)
-    otherwise: '"A majority of the voters still has its data. Start ZooKeeper on them, and nothing is lost"'
+    otherwise: |
+      ($steps.ages.nodes[] | select(.node == $inputs.keep.name).born) as $born
+      | [$steps.ages.nodes[] | select(.node != $inputs.keep.name and .changed != 0 and .changed < $born).node] | join(" and ")
+      | if . == "" then "A majority of the voters still has its data. Start ZooKeeper on them, and nothing is lost"
+        else "\($inputs.keep.name) began without data after the last change on \(.), so belay cannot tell whose data is right. If it got a copy from a leader, start the voters. "
+          + "If it began empty, do not start \(.): that would erase the old data. Move the directories version-2 away where you give the data up, and recover again" end
 
   most:
     diagnose: No other reachable member has newer data than ${keep}
@@ -155,6 +160,11 @@ steps:
         for log in $([ ! -e "$logs" ] || find "$logs/" -name 'log.*' -newer "$snapshots/$newest"); do dump persistence.TxnLogToolkit "$log" "$buffer"; done; } | grep -qa '^Exception.*Unreasonable length' ||
         fail "with jute.maxbuffer=$buffer, it could not read its data again. Raise this Java property"
     timeout: 10m
+
+  private:
+    diagnose: The passwords of ${keep} stay private
+    at: ${keep}
+    run: check_private
 
   writes: { use: zookeeper/check-writes, with: { node: "${keep}" } }
 

@@ -256,6 +256,10 @@ before_run: |
     mask=$(sed -n 's/^Umask:\s*//p' "/proc/$process/status" 2>/dev/null) || mask=$(systemctl show -P UMask ${here.service})
     case $mask in *[4-7]) false ;; *) setpriv --reuid 65534 --regid 65534 --clear-groups test -e ${here.config_file} ;; esac
   }
+  check_private() {           # before a start with a list of members that has no version yet
+    ! is_on reconfigEnabled || ! would_expose ||
+      fail "ZooKeeper would write" ${here.config_file} "anew, and each user could then read the passwords in it. Run chmod o-rx on its directory"
+  }
   check_id() {                # with `lines` as for tls_setting. Only a leader checks its ID, and the highest one wins again and again
     case $(tls_setting extendedTypesEnabled) in [Tt][Rr][Uu][Ee]) [ ${here.server_id} -le 254 ] ||
       fail "it could not lead, because extendedTypesEnabled needs a server ID below 255. Use a node with a lower one" ;;
@@ -290,15 +294,15 @@ before_run: |
       fail "another program listens at port $port, so it could not lead"
   }
   dump() (                    # TOOL FILE [BUFFER]. The last line of a complete log begins with "EOF reached", also if a crash has cut its last record
-    as_server sh -c '. "$0" >/dev/null; exec java -Djute.maxbuffer="$3" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2"' \
+    # It loads all data. If the memory runs out, the kernel must choose this process and not the server.
+    # belay: allow write-in-check because this is a setting of its own process
+    as_server sh -c 'echo 1000 > /proc/self/oom_score_adj || exit; . "$0" >/dev/null; exec java -Djute.maxbuffer="$3" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "$2"' \
       "$(dirname -- ${here.client})/zkEnv.sh" "$1" "$2" "$${3:-1000000000}" 2>&1 | sed 's/^Last transaction was partial.*/EOF reached/'
   )
-  find_snapshot() {           # sets `newest`
-    newest=$(ls "$snapshots" 2>/dev/null | awk -F . '/^snapshot[.]/ { print length($2), $0 }' | LC_ALL=C sort -k 1,1nr -k 2r | sed -n '1s/.* //p')
+  find_snapshot() {           # [2 for the one before]: sets `newest`
+    newest=$(ls "$snapshots" 2>/dev/null | awk -F . '/^snapshot[.]/ { print length($2), $0 }' | LC_ALL=C sort -k 1,1nr -k 2r | sed -n "$${1:-1}s/.* //p")
   }
-  check_snapshot() {          # REMEDY. Sets `newest`. ZooKeeper would load an older one, and no log has the changes that came with a full copy
-    find_snapshot
-    [ -n "$newest" ] || return 0
+  is_whole() {                # the snapshot `newest`
     type perl >/dev/null 2>&1 || fail "belay needs perl there, to check a snapshot"
     said=$(dump SnapshotFormatter "$snapshots/$newest" | grep -aE -m 1 '^(Session Details|Exception in thread|Error(:| occurred)|java[.]lang[.])')
     case $said in '' | *OutOfMemory* | Error*) fail "belay could not check $snapshots/$newest, perhaps for lack of memory. Keep that file. Java says: $${said:-nothing}" ;; esac
@@ -308,9 +312,17 @@ before_run: |
         fail "belay cannot tell whether $snapshots/$newest is damaged. To go on without that check, name snapshot.compression.method in the variable may_differ of the inventory" ;; *)
       perl -e 'for ($sum = 1, $left = (-s STDIN) - 13; $left > 0 && read(STDIN, $part, $left < 65536 ? $left : 65536); $left -= length $part) {
         $sum = ($sum + unpack("%32C*", $part)) % 65521 } read(STDIN, $part, 8); exit($sum != unpack("x6 n", $part))' < "$snapshots/$newest" ;;
-    esac || fail "belay cannot read $snapshots/$newest, so changes may be missing. $1"
+    esac
   }
-  log_damage() {              # [end], after find_snapshot. With `end`, whole logs give their last ID. ZooKeeper takes a hole for the end of a log, and goes on with the next one
+  # A stop cuts a snapshot that is being written. ZooKeeper then loads the one before it, but no log has the changes that came with a full copy.
+  check_snapshot() {          # REMEDY. Sets `newest` to the one that it would load
+    find_snapshot
+    [ -n "$newest" ] && ! is_whole || return 0
+    cut=$newest && find_snapshot 2
+    [ -n "$newest" ] && is_whole && damage=$(log_damage '' "$cut") && [ -z "$damage" ] && [ -d "$logs" ] ||
+      fail "belay cannot read $snapshots/$cut, so changes may be missing. $1"
+  }
+  log_damage() {              # [end] [SNAPSHOT whose last change the logs must have], after find_snapshot. With `end`, whole logs give their last ID. ZooKeeper takes a hole for the end of a log, and goes on with the next one
     [ ! -d "$logs" ] || perl -e '($directory, $last) = ($ARGV[0], hex((split /[.]/, $ARGV[1])[1]));
       # Since 3.6, each record and each snapshot ends with a digest of all data. That of empty data is a constant.
       if (open(SNAPSHOT, "<:raw", "$ARGV[2]/$ARGV[1]") and seek(SNAPSHOT, -33, 2) and read(SNAPSHOT, $tail, 33)) {
@@ -332,6 +344,7 @@ before_run: |
           ($version, $sum) = unpack("N Q>", substr($record, -12));
           $sum = undef if $version != 2 || $size < 48;
           $digest = $sum if $id == $last;
+          $ARGV[4] = "" if $ARGV[4] and $id == hex((split /[.]/, $ARGV[4])[1]);
           next if $id <= $last;
           # The lower half of a transaction ID is 1 for the first one of a leader.
           $id == $last + 1 || $id % 2 ** 32 == 1 || $ARGV[1] eq "" or print "a transaction log is missing before $file" and exit;
@@ -342,6 +355,7 @@ before_run: |
         while ($is_needed and read(LOG, $rest, 65536)) { $rest !~ /[^\0]/ or print "the transaction log $file is damaged after $end bytes" and exit }
       }
       print "by its digests, changes are missing before $doubt" and exit if $doubt;
+      print "no log has the last change of $ARGV[4]" and exit if $ARGV[4];
       printf "0x%x", $last if $ARGV[3]' "$logs" "$newest" "$snapshots" "$@"
   }
   last_change() {             # LOG: prints the ID of its last whole record, if it has one. The text of ZooKeeper's tool also has the data of the znodes
@@ -467,6 +481,8 @@ observe:
       elif $mode == "standalone" then "\($node.name) runs in standalone mode, not in an ensemble" as $alone | "\($node.server_id)" as $id
         | if $node.state != "member" then error($alone) else
           {cluster: "none (\($alone))", self: $id, leader: $id, healthy: true, own: {trouble: $alone}, members: [{id: $id, name: $node.address, learner: false}]} end
+      elif $conf.electionPort // "0" | IN("0", "\($node.election_port)") | not
+        then error("the server at port \($node.port) has the election port \($conf.electionPort), not \($node.election_port), so it may belong to another ensemble. Correct port or election_port in the inventory")
       elif $mode == null or $conf.serverId == null or $members == [] then null
       else {
         cluster: "zookeeper", self: $conf.serverId, healthy: true,

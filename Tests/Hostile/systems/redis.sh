@@ -332,6 +332,7 @@ case_master_cannot_write_its_configuration() {
   process=$(redis n1 info server | grep ^run_id)
   belay 5 restart-node n1 --yes
   says 'would start as a second master'
+  says 'to do After a restart, n1 would be a second master'
   prints "$process" eval 'redis n1 info server | grep ^run_id'
 }
 
@@ -2350,4 +2351,67 @@ case_other_master_with_an_odd_name_and_another_password() {
   prints '' on n5 'REDISCLI_AUTH=other redis-cli -p 6380 acl log'
   on n4 "printf '%s\n' 'sentinel monitor shop/carts+ $(address n5) 6380 2' 'sentinel auth-pass shop/carts+ other' >> /etc/redis/sentinel.conf"
   belay 0 add-node n4 --yes
+}
+
+case_restart_of_the_only_replica_that_follows() {
+  start 0
+  hold_back n2
+  write_data
+  belay 4 restart-node n3 --yes
+  says 'n3 may be the only one with the newest data'
+  let_go n2
+  on n2 "systemctl stop $service"
+  eventually 60 eval 'sentinel n1 replicas orders | grep s_down'
+  belay 4 restart-node n3 --yes
+  says 'all_follow'
+  belay 0 restart-node n2 --yes
+  belay 0 restart-node n3 --yes
+}
+
+case_old_master_that_the_inventory_calls_a_spare() {
+  start 0
+  inventory_says n1 spare
+  belay 0 status
+  says 'n1 is a member now'
+  fault n1 drop-from n2
+  fault n1 drop-from n3
+  eventually 90 eval 'role n2 | grep master || role n3 | grep master'
+  eventually 60 eval 'sentinel n2 replicas orders | grep s_down'
+  sleep 15
+  prints master role n1
+  belay 4 status
+  says '2 leaders'
+}
+
+case_removal_after_a_backup_and_beside_a_sentinel_that_is_down() {
+  start 2
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  on n5 "printf '%s\\n' 'sentinel monitor orders $(address n1) 6379 2' 'sentinel auth-pass orders lab' 'protected-mode no' > /etc/redis/sentinel.conf && systemctl start redis-sentinel"
+  eventually 60 prints 4 watched n1 orders num-other-sentinels
+  on n5 'systemctl stop redis-sentinel'
+  eventually 60 eval 'sentinel n1 sentinels orders | grep s_down'
+  belay 4 remove-node n4 --yes
+  says "The sentinel at $(address n5) is down"
+  on n5 'systemctl start redis-sentinel'
+  redis n1 'eval "for i = 1, 100 do redis.call(\"set\", i, i) end" 0'
+  redis n1 config set rdb-key-save-delay 150000
+  on n2 "REDISCLI_AUTH=lab redis-cli -h $(address n1) --rdb /root/backup.rdb"
+  redis n1 config set rdb-key-save-delay 0
+  sentinel n1 replicas orders | grep -x "$(address n2):0"
+  belay 0 remove-node n4 --yes
+  prints 3 watched n1 orders num-other-sentinels
+}
+
+case_next_master_cannot_write_its_configuration() {
+  start 0
+  on n2 'chown root:redis /etc/redis /etc/redis/redis.conf && chmod 1770 /etc/redis && chmod 640 /etc/redis/redis.conf'
+  belay 4 move-leader --to n2 --yes
+  says 'would be a replica again after a restart'
+  redis n1 'eval "redis.call(\"set\", \"large\", string.rep(\"x\", 30000000))" 0'
+  redis n1 config set maxmemory 1000000
+  redis n1 set refused 1 || true
+  redis n1 config set maxmemory $(($(redis n1 info memory | sed -n 's/^used_memory://p') + 500000))
+  belay 4 status
+  says 'maxmemory'
 }

@@ -1614,6 +1614,10 @@ case_certificates_that_clients_would_reject() {
   belay 4 plan add-node n4
   says 'it comes from CN = other'
   give n4 good
+  on n2 "echo 127.0.1.1 zk2.test >> /etc/hosts && echo secureClientPortAddress=zk2.test >> $config"
+  belay 4 plan restart-node n2
+  says 'only at zk2.test (127.0.1.1)'
+  on n2 "sed -i /zk2.test/d $config"
   on n4 "sed -i /^secureClientPortAddress/d $config"
   belay 4 plan add-node n4
   says 'Set secureClientPortAddress on n4'
@@ -1766,4 +1770,60 @@ case_spare_with_another_encoding_and_an_empty_directory() {
   drop_in n4 language Environment=LANG=C.UTF-8
   on n4 'install -d -o zookeeper /var/lib/zookeeper/version-2'
   belay 0 add-node n4 --yes
+}
+
+case_stop_cuts_a_snapshot() {
+  start 0
+  local data=/var/lib/zookeeper/version-2
+  restart_with n1 "echo snapCount=40 >> $config"
+  eventually 60 "$program" status
+  write_data
+  drop_in n1 cut "ExecStopPost=/bin/sh -c 'truncate -s 200 \$\$(ls -t $data/snapshot.* | head -n 1)'"
+  belay 0 rolling-restart --set skip=n2,n3 --yes
+  prints 100 on n1 "python3 -c \"from kazoo.client import KazooClient as C; z = C('127.0.0.1'); z.start(); print(len(z.get_children('/orders')))\""
+}
+
+case_recover_from_a_member_that_began_empty_or_has_passwords() {
+  start 0
+  write_data
+  local node
+  for node in n1 n2 n3; do on $node "systemctl stop $service"; done
+  sleep 2
+  for node in n1 n2; do on $node "rm /var/lib/zookeeper/version-2/* && systemctl start $service"; done
+  eventually 60 takes_writes
+  for node in n1 n2; do on $node "systemctl stop $service"; done
+  on n2 'mv /var/lib/zookeeper/version-2 /root/'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'do not start n3'
+  on n1 'mv /var/lib/zookeeper/version-2 /root/'
+  on n3 "echo ssl.keyStore.password=secret >> $config && chown zookeeper $config && chmod 600 $config"
+  recover_words n3 n1,n2
+  belay 4 "${words[@]}" --yes
+  says 'each user could then read the passwords'
+  on n3 "chmod o-rx ${config%/*}/"
+  belay 0 "${words[@]}" --yes
+  data_is_whole
+}
+
+case_port_of_another_ensemble() {
+  start 0
+  sed -i -E '/^ +n[0-9]: /s/server_id:/election_port: 3889, &/' "$BELAY_INVENTORY"
+  belay 4 status
+  says 'may belong to another ensemble'
+}
+
+case_second_member_fails_during_a_restart() {
+  start 0
+  local node other
+  node=$(follower) other=$(leader)
+  drop_in "$node" slow 'ExecStopPost=/bin/sleep 3'
+  "$program" rolling-restart --set skip="$(members | grep -vx "$node" | paste -sd ,)" --set patience=20s --yes >run.log 2>&1 &
+  local run=$!
+  eventually 200 grep -q "Stop $node\$" run.log
+  fault "$other" link-down
+  # The question to the lost member alone has a timeout of a minute.
+  eventually 55 grep -q "Start $node\$" run.log
+  wait "$run" || cat run.log
+  eventually 60 takes_writes
 }

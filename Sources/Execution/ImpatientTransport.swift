@@ -1,0 +1,45 @@
+import Model
+import Synchronization
+import Transport
+
+/// Gives each node but one a few seconds for a first answer, and does not wait for it again if none comes. A command
+/// would wait for its whole timeout on a connection that has died.
+final class ImpatientTransport: CommandTransport {
+  private let base: any CommandTransport
+  private let exception: NodeName
+  private let greetings = Mutex<[NodeName: Task<Bool, Never>]>([:])
+  private let lost = Atomic(false)
+
+  init(_ base: any CommandTransport, except exception: NodeName) {
+    self.base = base
+    self.exception = exception
+  }
+
+  var hasGivenUpANode: Bool { lost.load(ordering: .relaxed) }
+
+  func run(_ request: CommandRequest) async throws(TransportFailure) -> CommandResult {
+    if request.node != exception, request.node != .controller, await !answers(request.node) {
+      lost.store(true, ordering: .relaxed)
+      throw TransportFailure(node: request.node, kind: .unreachable, message: "it does not answer")
+    }
+    return try await base.run(request)
+  }
+
+  private func answers(_ node: NodeName) async -> Bool {
+    await greetings.withLock { [base] greetings in
+      let greeting =
+        greetings[node]
+        ?? Task {
+          let request = CommandRequest(node: node, command: "true", timeout: .seconds(5))
+          if case .status? = try? await base.run(request).exit { return true }
+          return false
+        }
+      greetings[node] = greeting
+      return greeting
+    }.value
+  }
+
+  func connect(to nodes: [NodeName]) { base.connect(to: nodes) }
+
+  func close() async { await base.close() }
+}
