@@ -41,7 +41,7 @@ steps:
           if (name == "ssl" && now["have_ssl"] == "yes" && plain($0) == "off") print name
           if (!(name in named && name in now) || name == "log_bin" || now[name] "" == plain($0) "") next
           if (name ~ /^(innodb_page|aria_block|.*_token)_size$/) print name "!"
-          else if (name !~ /^(wsrep_)?max_|_timeout$|^tmp_disk_table_size$/) print name
+          else if (name !~ /^(wsrep_)?max_|_timeout$|^tmp_disk_table_size$/ || plain($0) ~ /^o(n|ff)$/) print name
           else if (named[name] != now[name] && (now[name] == 0 || $0 + 0 < now[name] + 0)) print name "!"    # a tighter limit is not tuning
         }
         END { if (logs && kept && keeps != "" && (keeps == 0 || kept + 1 < keeps + 0)) print "binlog_expire_logs_seconds!" }

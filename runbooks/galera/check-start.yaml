@@ -17,11 +17,11 @@ steps:
 
   # belay: allow lost-answer because a member that has failed since must not keep this one from starting
   senders:
-    diagnose: Check the certificates with which the members would send them
+    diagnose: Check the certificates and programs with which the members would send them
     at: healthy - ${node}
     empty: ok
     max_failures: 100%
-    run: copy_certificate
+    run: copy_certificate && missing_filter
     out: { wrong: 'if . == "" then null else "on \($here.name), \(.)" end' }
 
   heard:                                    # only a member that has failed may leave that question open
@@ -36,7 +36,7 @@ steps:
   sent:
     diagnose: Each member could send them
     expect: '[$steps.senders.nodes[]?.wrong | values] == []'
-    otherwise: '"A donor could not send the missed writes: \([$steps.senders.nodes[].wrong | values] | join("; ")). Replace that file"'
+    otherwise: '"A donor could not send the missed writes: \([$steps.senders.nodes[].wrong | values] | join("; ")). Correct that first"'
 
   reach:                                    # the others relay for a member that runs. Its join without a link would stop all writes
     diagnose: Try to connect to each healthy member

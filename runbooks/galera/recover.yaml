@@ -67,6 +67,8 @@ steps:
         fail "a full copy to it was interrupted, so it has the position of its donor, but not all its rows. Move its data away, and name it as lost"
       [ -e ${here.data_dir}/grastate.dat ] ||
         fail "it has tables and no grastate.dat, so belay cannot compare its data. Put that file back. To give the data up, move it away, and name the node as lost"
+      grep -qE '^uuid: *[0-9a-f-]{36}' -- ${here.data_dir}/grastate.dat ||
+        fail "its grastate.dat is empty or damaged, so belay cannot compare its data. Save its data, move it away, and name the node as lost"
       cat -- ${here.data_dir}/grastate.dat || exit
       sed -n '1s/^# renewed.*/renewed: yes/p' ${here.data_dir}/grastate.dat
       alone=$(run_without_galera) && out=$(voted_out) && echo "alone: $alone" && echo "out: $out" && date '+time: %s' && last_view

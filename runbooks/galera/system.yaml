@@ -17,7 +17,8 @@ node:                         # defaults for every node; the inventory can overr
 include: [common/machine.sh, common/network.sh]
 before_run: |
   sql() {                     # ~/.my.cnf may name another server or format. It and the server may cut each answer short
-    mariadb --host=localhost --protocol=socket --skip-table --skip-vertical --skip-safe-updates --init-command='set sql_select_limit = 18446744073709551615' "$@"
+    mariadb --host=localhost --protocol=socket --skip-table --skip-vertical --skip-safe-updates \
+      --init-command="set sql_select_limit = 18446744073709551615, sql_mode = replace(@@sql_mode, 'EMPTY_STRING_IS_NULL', 'NO_ENGINE_SUBSTITUTION')" "$@"
   }
   as_mysql() { runuser -u mysql -- "$@"; }
   setting() {                 # what the next start will use
@@ -79,9 +80,17 @@ before_run: |
     cd "$1" && printf '%s\n' "$2" | cut -d '#' -f 1 | sort -u |
       as_mysql sh -c 'while read -r table; do [ -r "$table.frm" ] || echo "$table"; done'
   )
-  unreadable() {              # the tables that it cannot open
-    known=$(sql -NBe "$known_tables") && data=$(sql -NBe 'select @@datadir') && without_files "$data" "$known" && all=$(sql -NBe "$all_tables") && damaged_in "$all"
-  }
+  unreadable() (              # the tables that it cannot open. One that a client creates or drops just now looks the same, but not five times
+    look() { known=$(sql -NBe "$known_tables") && data=$(sql -NBe 'select @@datadir') && without_files "$data" "$known" && all=$(sql -NBe "$all_tables") && damaged_in "$all"; }
+    found=$(look) || exit
+    for _ in 1 2 3 4; do
+      [ -n "$found" ] || exit 0
+      sleep 0.2
+      again=$(look) || exit
+      found=$(printf '%s\n' "$found" | grep -xF -e "$again")
+    done
+    [ -z "$found" ] || printf '%s\n' "$found"
+  )
   unreadable_if_stopped() {   # the same for a server that is stopped, or "unknown"
     known=$(ask_stopped "$known_tables") || return
     [ "$known" != unknown ] || { echo unknown; return; }
@@ -275,6 +284,14 @@ before_run: |
     said=$(runuser -u "$${user:-root}" -- openssl verify "$@" -untrusted "$file" -- "$file" 2>&1) ||
       echo "$file is not valid under $${trusted:-$folder} ($(printf '%s\n' "$said" | sed -n 's/.*lookup: //p; $p' | head -n 1))"
   )
+  missing_filter() (          # prints which program of [sst] it lacks. Only the script of mariabackup uses them
+    method=$(setting 'wsrep[_-]sst[_-]method') && options=$(my_print_defaults sst) || exit
+    [ "$method" = mariabackup ] || exit 0
+    for name in compressor decompressor; do
+      program=$(printf '%s\n' "$options" | sed -nE "s/^--$name=\s*(\S*).*/\1/p" | tail -n 1)
+      [ -z "$program" ] || type "$program" >/dev/null 2>&1 || { echo "$program, the $name under [sst], is not installed"; exit; }
+    done
+  )
   check_copy_script() (       # it runs at each start that misses a write, also without a full copy
     method=$(setting 'wsrep[_-]sst[_-]method') && options=$(my_print_defaults --mysqld sst) || exit
     has() { printf '%s\n' "$options" | grep -iE "^--($1)=." | tail -n 1 | cut -d = -f 2 | grep -qixE "$2"; }
@@ -282,6 +299,8 @@ before_run: |
     hint=
     wrong=$(copy_certificate) || exit
     [ -z "$wrong" ] || fail "it could not fetch the writes that it misses: $wrong. Replace that file"
+    wrong=$(missing_filter) || exit
+    [ -z "$wrong" ] || fail "it could not fetch the writes that it misses: $wrong"
     case $${method:=rsync} in
       skip | mysqldump) ;;
       rsync*)
@@ -443,7 +462,8 @@ observe:
           union all select concat('DISABLED_EVENTS=', coalesce(group_concat(event_schema, '.', event_name separator '//'), '')) from information_schema.events where status = 'DISABLED'" || exit
         # A change of the schema stops all commits, and a few waiting clients cause no flow control.
         sql -NBe "set session wsrep_on = off; select concat('BLOCKED=', count(*)) from information_schema.processlist where time >= 5
-          and (state rlike 'certification|free space|prior transaction|semi-sync ACK' or user = 'system user' and info rlike '(^|[[:space:]/])(alter|create|optimize|repair|analyze|truncate|rename|drop)[[:space:]]')" || exit
+          and (state rlike 'certification|free space|prior transaction|semi-sync ACK'
+            or state rlike 'backup lock|(global read|commit) lock' and ifnull(info, 'none') not rlike '^[[:space:]]*backup[[:space:]]' or user = 'system user' and info rlike '(^|[[:space:]/])(alter|create|optimize|repair|analyze|truncate|rename|drop)[[:space:]]')" || exit
         feeds=$(sql -Ee 'set session wsrep_on = off; show all slaves status' 2>&1) ||    # also a stopped one. An error counts as such a one
           [ "$(sql -NBe "set session wsrep_on = off; show global status like 'Slaves_running'" | cut -f 2)" = 0 ] || fail "$feeds"
         echo "FEEDS=$${feeds:+yes}"
@@ -488,7 +508,7 @@ observe:
           state: .WSREP_LOCAL_STATE_COMMENT, version: .WSREP_PROVIDER_VERSION, read_only: (.READ_ONLY | on),
           trouble: (if .LATER_FLOW_CONTROL_ACTIVE == "true" and .LATER_LAST_COMMITTED == .WSREP_LAST_COMMITTED and .WSREP_FLOW_CONTROL_REQUESTED == "true"
             then "it does not apply changes, so flow control has stopped the writes on all members"
-            elif (.BLOCKED // "0") != "0" then "its writes have waited for 5 s or more, as during ALTER TABLE or on a full disk. See SHOW PROCESSLIST"
+            elif (.BLOCKED // "0") != "0" then "its writes have waited for 5 s or more, as during ALTER TABLE, behind the lock of a backup, or on a full disk. See SHOW PROCESSLIST"
             elif (.DISK // "") != "" then .DISK
             # belay itself comes through the socket, and root has a connection of its own.
             elif (.LOGIN // "") != "" then "clients cannot connect, because init_connect fails: \(.LOGIN)"

@@ -2187,3 +2187,44 @@ case_joiner_that_ends_the_quorum() {
   eventually 60 sql n2 'replace into writes values (0)'
   data_is_whole
 }
+
+case_writes_wait_behind_the_lock_of_a_backup() {
+  start 0
+  write_data
+  as_root n3 'set global read_only = 1'
+  on n1 "systemd-run -u batch mariadb lab -e 'insert into writes select 1000 + sleep(200)'"
+  sleep 2
+  on n1 "systemd-run -u backup mariadb -e 'flush tables with read lock; do sleep(600)'"
+  sleep 2
+  ! sql n1 'insert into writes values (0)' || fail "n1 takes writes"
+  belay 4 status
+  says 'behind the lock of a backup'
+  belay 4 remove-node n2 --yes
+  sql n2 'replace into writes values (-1)'
+}
+
+case_compressor_is_missing_and_tables_come_and_go() {
+  start 0
+  local node
+  on n2 "printf '[mysqld]\ninnodb_rollback_on_timeout=ON\n' >> $config"
+  belay 4 plan restart-node n2
+  says 'give innodb_rollback_on_timeout another value'
+  on n2 "sed -i /^innodb_rollback_on_timeout/d $config"
+  on n1 "systemd-run -u churn sh -c 'for _ in \$\$(seq 3000); do mariadb lab -e \"create table stage (a int primary key); drop table stage\"; done'"
+  for _ in 1 2 3; do belay 0,4,10 diagnose lab && never_says damaged_tables; done
+  on n1 'systemctl stop churn'
+  for node in n1 n2 n3; do as_root $node "set global sql_mode = 'EMPTY_STRING_IS_NULL'"; done
+  belay 0 status
+  for node in n1 n2 n3; do
+    as_root $node "set global sql_mode = default, global wsrep_sst_method = mariabackup"
+    on $node "printf '[mysqld]\nwsrep_sst_method=mariabackup\n[sst]\ncompressor=no-such-zip\n' >> $config"
+  done
+  belay 4 plan restart-node n2
+  says 'no-such-zip, the compressor under [sst], is not installed'
+  lose_quorum
+  crash n1
+  on n3 ': > /var/lib/mysql/grastate.dat'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'grastate.dat is empty or damaged'
+}

@@ -1808,7 +1808,7 @@ case_recover_from_a_member_that_began_empty_or_has_passwords() {
 
 case_port_of_another_ensemble() {
   start 0
-  sed -i -E '/^ +n[0-9]: /s/server_id:/election_port: 3889, &/' "$BELAY_INVENTORY"
+  sed -i 's|^    vars: {}|    vars: { election_port: 3889 }|' "$BELAY_INVENTORY"
   belay 4 status
   says 'may belong to another ensemble'
 }
