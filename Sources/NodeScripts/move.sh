@@ -21,7 +21,9 @@ if [ "$1" = act ]; then
   unused "$p"
   if mounted; then
     rm -rf -- "$aside.part"
-    # The copy may be on a smaller disk, such as the system's.
+    # The copy may be on a smaller disk, such as the system's. Other programs would fail if it filled that.
+    size=$(du -sk -- "$p" | cut -f 1) free=$(df -Pk -- "$(dirname -- "$p")" | awk 'NR == 2 { print $4 }')
+    [ "$free" -gt "$size" ] || refuse "$p is a mount point, and $aside cannot hold its content: it needs $size KB, and $free KB are free"
     measured "$p" "$aside.part" cp -a -- "$p" "$aside.part" ||
       { rm -rf -- "$aside.part"; refuse "$p is a mount point, and $aside cannot hold its content"; }
     sync

@@ -262,6 +262,16 @@ steps:
       | [$replicas[] | select(.name | IN($inputs.to[].name)).limits | to_entries[] | . as $next | $replicas[] | .limits[$next.key] >= $next.value] | all
     otherwise: '"A replica would stop, because the next leader has a higher max_connections or a similar limit. First run: belay rolling-restart --set only=pending"'
 
+  direct:                                   # belay makes it synchronous, and the writes would wait for it in vain
+    diagnose: The next leader streams from the old one
+    when: $before.members | any(.tags.replicatefrom != null and (.name | IN($inputs.to[].name)))
+    at: ${node}
+    run: sql -c 'select application_name from pg_stat_replication'
+    expect: split("\n") as $direct | $before.members | all(.tags.replicatefrom == null or (.name | IN($inputs.to[].name) | not) or (.id | IN($direct[])))
+    otherwise: |
+      split("\n") as $direct | [$before.members[] | select(.tags.replicatefrom != null and (.name | IN($inputs.to[].name)) and (.id | IN($direct[]) | not))][0]
+      | "\(.name) gets its changes from \(.tags.replicatefrom), so it could miss the last writes. Delete its tag replicatefrom, or choose another one with --to"
+
   files:                                    # a reload that fails keeps the old rules
     for: { next: "${to}" }
     steps:

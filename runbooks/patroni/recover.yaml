@@ -130,6 +130,15 @@ steps:
       + "Read the position of each client. If it is after \($steps.histories.nodes[] | select(.node == $steps.first.name).ends), stop that client, and let it copy the data anew afterwards. "
       + "Then add --set clients_checked=true"
 
+  subscribed:                               # the publisher does not send again what the lost leader has confirmed
+    diagnose: Look for subscriptions
+    at: ${left}
+    run: sql -c "select string_agg(subname, ', ' order by subname) from pg_subscription"
+    out:
+      todo: |
+        if . == "" or $here.name != $steps.first.name then ""
+        else "The subscription \(.) skips the changes that only the lost nodes have received, without an error. Compare its tables with the publisher, or copy them anew" end
+
   hooks:                                    # a slow promotion is better than none
     diagnose: It could commit, and has the scripts for its promotion
     at: ${left}

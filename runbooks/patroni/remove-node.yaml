@@ -37,9 +37,15 @@ steps:
       hostname -I
     out: { addresses: '[splits("\\s+")]' }
 
+  room:
+    use: common/check-room
+    needs: [check_data_dir]
+    when: $before.members | any(.name == $inputs.node.name and .answered)
+    with: { node: "${node}", data: "${node.data_dir}", to: "${node.data_dir}.set-aside", if_mounted: true }
+
   check_etcd:
     diagnose: Check whether it is also a member of Patroni's etcd
-    needs: [check_data_dir]
+    needs: [room]
     at: any(members - ${node})
     run: |
       urls=$(etcd_members) || exit

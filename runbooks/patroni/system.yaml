@@ -439,7 +439,9 @@ before_run: |
     false
   )
   # A replica streams even if the file of an idle table is missing. A table that is dropped meanwhile has no path.
-  lost_files="select 'lacks the data of ' || oid::regclass || ' in ' || current_database() from pg_class, pg_stat_file(pg_relation_filepath(oid), true) file
+  lost_files="select distinct 'lacks the data of ' || oid::regclass || ' in ' || current_database() from pg_class,
+      generate_series(0, greatest(relpages - 1, 0) * current_setting('block_size')::int8 / pg_size_bytes(current_setting('segment_size'))) part,
+      pg_stat_file(pg_relation_filepath(oid) || coalesce('.' || nullif(part, 0), ''), true) file
     where relpersistence = 'p' and (file.size is null or file.size = 0 and relpages > 0) and pg_relation_filepath(oid) is not null"
   unusable() {                # prints each database that this member cannot open, and each file that it lacks or cannot load
     found=$(each_database "select 'library|' || probin || '|' || $library_path || '|' || coalesce((select string_agg(prosrc, ' ') from pg_proc

@@ -3053,3 +3053,50 @@ case_spare_whose_own_file_lets_strangers_replicate() {
   says 'its hba_file has a rule with trust'
   prints 3 member_count
 }
+
+case_replica_that_restarts_into_a_cascade() {
+  start 0
+  local middle last
+  middle=$(follower) last=$(followers | tail -n 1)
+  on "$last" "sed -i '/^tags:/d' $config; echo 'tags: { replicatefrom: $middle }' >> $config"
+  belay 0 restart-node "$last" --yes
+  says 'Keep the log'
+  eventually 60 prints "$last" sql "$middle" 'select application_name from pg_stat_replication'
+  eventually 60 prints 0 sql "$(leader)" "select count(*) from pg_replication_slots where slot_name ~ '^belay'"
+  belay 4 move-leader --to "$last" --yes
+  says "$last gets its changes from $middle"
+}
+
+case_second_file_of_a_table_is_missing() {
+  start 0
+  local node next file
+  next=$(follower)
+  sql "$(leader)" 'create table big (id int, text text) with (autovacuum_enabled = off)'
+  file=$(sql "$(leader)" "select current_setting('data_directory') || '/' || pg_relation_filepath('big')")
+  # The lab has no room for a real gigabyte.
+  for node in $(members); do eventually 20 on "$node" "truncate -c -s $((1024 ** 3 - 81920)) $file && test -s $file"; done
+  sql "$(leader)" 'insert into big select number, md5(number::text) from generate_series(1, 100000) number; analyze big; checkpoint'
+  belay 0 plan move-leader --to "$next"
+  on "$next" "systemctl stop patroni && rm $file.1 && systemctl start patroni"
+  eventually 90 "$program" status
+  belay 4 move-leader --to "$next" --yes
+  says 'lacks the data of public.big'
+}
+
+case_mounted_data_without_room_and_a_subscription() {
+  start 0
+  local old node data
+  old=$(leader) node=$(follower)
+  data=$(sql "$node" 'show data_directory')
+  on "$node" "systemctl stop patroni && mv $data /root/data && mount -t tmpfs -o size=50m tmpfs ${data%/*} && mkdir $data &&
+    mount -t tmpfs -o size=500m tmpfs $data && cp -a /root/data/. $data && head -c 60M /dev/zero > $data/ballast && systemctl start patroni"
+  eventually 90 "$program" status
+  belay 4 remove-node "$node" --yes
+  says 'no room for a copy'
+  sql "$old" "create subscription feed connection 'host=192.0.2.1' publication orders with (connect = false)"
+  sleep 2
+  lose_the_leader "$old"
+  eventually 60 "$program" plan "${words[@]:0:3}"
+  belay 0 plan "${words[@]:0:3}"
+  says 'The subscription feed skips'
+}
