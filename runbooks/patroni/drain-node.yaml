@@ -22,7 +22,7 @@ steps:
           [ -n "$sent" ] && [ -n "$began" ] || return 0
           sleep 5
           now=$(state postmaster_start_time)
-          [ -n "$now" ] && [ "$now" != "$began" ] && [ "$(state received_location)" -ge "$sent" ] || continue
+          [ -n "$now" ] && [ "$now" != "$began" ] && { [ "$(state received_location)" -ge "$sent" ] || [ "$(state replayed_location)" -ge "$sent" ]; } || continue
           ask "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_name = 'belay_' || md5(:'member')"
         done
       }
