@@ -7,7 +7,7 @@ import Transport
 final class ImpatientTransport: CommandTransport {
   private let base: any CommandTransport
   private let exception: NodeName
-  private let greetings = Mutex<[NodeName: Task<Bool, Never>]>([:])
+  private let greetings = Mutex<[NodeName: SharedAnswer<Bool>]>([:])
   private let lost = Atomic(false)
 
   init(_ base: any CommandTransport, except exception: NodeName) {
@@ -26,17 +26,16 @@ final class ImpatientTransport: CommandTransport {
   }
 
   private func answers(_ node: NodeName) async -> Bool {
-    await greetings.withLock { [base] greetings in
-      let greeting =
-        greetings[node]
-        ?? Task {
-          let request = CommandRequest(node: node, command: "true", timeout: .seconds(5))
-          if case .status? = try? await base.run(request).exit { return true }
-          return false
-        }
+    let greeting = greetings.withLock { greetings in
+      let greeting = greetings[node] ?? SharedAnswer()
       greetings[node] = greeting
       return greeting
-    }.value
+    }
+    return await greeting.value { [base] in
+      let request = CommandRequest(node: node, command: "true", timeout: .seconds(5))
+      if case .status? = try? await base.run(request).exit { return true }
+      return false
+    }
   }
 
   func connect(to nodes: [NodeName]) { base.connect(to: nodes) }

@@ -13,7 +13,7 @@ package struct Observer: Sendable {
   private let questions: [(rule: ObserveRules.Question, template: ShellTemplate)]
   private let viewQuery: Query
   private let identify: Query
-  private let clock: any RunClock
+  let clock: any RunClock
   private var changes = MembershipChanges()
   private var doubted: Set<NodeName> = []
   /// Decides whether a rollback has restored the cluster.
@@ -134,42 +134,6 @@ package struct Observer: Sendable {
     }
   }
 
-  /// Asks only this node. Its answers may come from other servers, which learn of a stop late. Nil if the
-  /// node is unreachable, or if its database may listen and gives no answer.
-  func serves(_ node: NodeName) async -> Bool? {
-    guard await liveness.reasonToCallStopped(node) == nil else { return false }
-    let report = await ask(node)
-    if case .unreachable = report.answer { return nil }
-    if report.state == .unknown, liveness.knowsPort(of: node), await liveness.listens(on: node) != false {
-      return nil
-    }
-    return report.state == .serves
-  }
-
-  /// The view of this node; nil if there is evidence that it has none. A database that may listen and does not answer
-  /// gets a moment: it may be starting or stopping.
-  func view(of node: NodeName) async throws(Unanswered) -> MemberView? {
-    let deadline = clock.now + .seconds(20)
-    var firstStart: String?
-    while true {
-      let report = await ask(node)
-      guard report.view == nil, report.state != .down, liveness.knowsPort(of: node) else {
-        return report.view
-      }
-      if await liveness.listens(on: node) == false {
-        // A unit that keeps running may serve at another address. A removed member exits after each start.
-        guard let start = await liveness.start(on: node), start != LivenessProbe.noStart,
-          start == firstStart ?? start
-        else { return nil }
-        firstStart = start
-      }
-      if clock.now >= deadline || Task.isCancelled { throw Unanswered(why: report.why ?? "no answer") }
-      await clock.sleep(for: .seconds(1))
-    }
-  }
-
-  struct Unanswered: Error { var why: String }
-
   func stray(in observation: Observation?, after run: Expectation?) -> NodeName? {
     observation.flatMap { run?.stray(in: $0, voting: system.voting) }
   }
@@ -178,7 +142,7 @@ package struct Observer: Sendable {
     await inParallel(nodes) { await ask($0) }.sorted { $0.node < $1.node }
   }
 
-  private func ask(_ node: NodeName) async -> NodeReport {
+  func ask(_ node: NodeName) async -> NodeReport {
     do {
       let answers = try await inParallel(questions) { try await answer(to: $0.rule, $0.template, from: node) }
       var report = read(answers, of: node)

@@ -2211,7 +2211,7 @@ case_compressor_is_missing_and_tables_come_and_go() {
   says 'give innodb_rollback_on_timeout another value'
   on n2 "sed -i /^innodb_rollback_on_timeout/d $config"
   on n1 "systemd-run -u churn sh -c 'for _ in \$\$(seq 3000); do mariadb lab -e \"create table stage (a int primary key); drop table stage\"; done'"
-  for _ in 1 2 3; do belay 0,4,10 diagnose lab && never_says damaged_tables; done
+  for _ in 1 2 3; do belay 0,4,10 diagnose lab; never_says damaged_tables; done
   on n1 'systemctl stop churn'
   for node in n1 n2 n3; do as_root $node "set global sql_mode = 'EMPTY_STRING_IS_NULL'"; done
   belay 0 status
