@@ -6,13 +6,13 @@ inputs:
 
 steps:
   auto_delete:                              # a running queue that does not answer counts as one with consumers and messages
-    diagnose: No durable or mirrored auto-delete queue with messages has a consumer on ${node}
+    diagnose: No auto-delete queue that is durable, or mirrored with messages, has a consumer on ${node}
     when: $inputs.effect == "recover" or ($before.members | any(.name == $inputs.node.name and .answered))
     at: ${node}
     run: ask '#{names => AutoDeleted(node())}'
     parse: json
     expect: .names == []
-    otherwise: '"RabbitMQ deletes \(.names[:5] | join(", ")) with all messages when the last consumer disconnects. Wait until it is empty"'
+    otherwise: '"RabbitMQ deletes \(.names[:5] | join(", ")) with all messages when the last consumer disconnects, and drops later ones until a client declares it again. Move its consumers to another node"'
 
   limits:                                   # a consumer may lose its connection once for each member. One that polls is in no list
     diagnose: No queue with a consumer on ${node} has a small delivery-limit, or expires within a minute

@@ -40,3 +40,19 @@ steps:
     otherwise: |
       "A federation link or a shovel would lose messages when it moves. \(.remedies[:5] | join(". ")). Do that while no messages wait or arrive: it restarts the link too"
       + if $inputs.effect == "recover" then ". To accept the loss, add --set lose_in_transit=true" else "" end
+
+  pinned:                                   # a loopback address means the node that runs the shovel
+    diagnose: No shovel can connect only to ${node}
+    when: $inputs.effect == "remove" and ($before.members | any(.name == $inputs.node.name and .answered))
+    at: ${node}
+    run: |
+      ask '{ok, Cards} = inet:getifaddrs(), Own = [Address || {_, Facts} <- Cards, {addr, Address} <- Facts],
+        IsHere = fun(Uri) -> case re:run(Uri, "^amqps?://(?:[^/]*@)?([^:/?@]+)", [{capture, [1], list}]) of
+          {match, [Host]} -> Host == lists:last(string:lexemes(atom_to_list(node()), "@")) andalso Host /= "localhost"
+            orelse [] /= [A || {ok, All} <- [inet:getaddrs(Host, inet, 2000)], A <- All, element(1, A) /= 127, lists:member(A, Own)];
+          nomatch -> false end end,
+        #{names => lists:usort([Shovel || P <- rabbit_runtime_parameters:list_component(<<"shovel">>), #{name := Shovel, value := Value} <- [maps:from_list(P)],
+          {Key, Uris} <- rabbit_data_coercion:to_proplist(Value), lists:member(Key, [<<"src-uri">>, <<"dest-uri">>]), lists:all(IsHere, lists:flatten([Uris]))])}'
+    parse: json
+    expect: .names == []
+    otherwise: '"The shovel \(.names[:5] | join(", ")) connects only to \($inputs.node.name), and would stop delivering. Give it the URI of another member first"'

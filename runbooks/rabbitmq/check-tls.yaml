@@ -27,6 +27,7 @@ steps:
           done || exit
           # Erlang completes the chain from cacertfile.
           for authorities in $(printf '%s\n' "$all" | sed -nE '/^#/d; s,.*cacertfile *[=\,] *"?(/[^" ]+).*,\1,p'); do
+            as_server test -r "$authorities" || fail "the user $user cannot read $authorities"
             case $(as_server sh -c 'openssl verify -CAfile "$2" -untrusted "$1" "$1" 2>&1' chain "$certificate" "$authorities") in
               *'certificate has expired'*) fail "an authority of $certificate in $authorities has expired" ;;
             esac

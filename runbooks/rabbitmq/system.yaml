@@ -58,7 +58,7 @@ before_run: |
       amqqueue:is_durable(Q) orelse rabbit_policy:get(<<"ha-mode">>, Q) /= undefined,
       lists:member(amqqueue:qnode(Q), [node() | nodes()]), amqqueue:get_state(Q) /= stopped,
       false /= (catch lists:member(N, [node(element(1, C)) || C <- rabbit_amqqueue:consumers(Q)])),
-      [{messages, 0}] /= (catch Counts(Q, [messages]))] end,
+      amqqueue:is_durable(Q) orelse [{messages, 0}] /= (catch Counts(Q, [messages]))] end,
     Strays = fun(Q) -> rabbit_policy:get(<<"ha-mode">>, Q) == <<"nodes">>
       andalso not lists:member(atom_to_binary(amqqueue:qnode(Q), utf8), rabbit_policy:get(<<"ha-params">>, Q)) end,
     Raft = fun() -> [{N, L} || N <- [node() | nodes()], L <- [rpc:call(N, ets, tab2list, [ra_state], 2000)], is_list(L)] end,
@@ -384,6 +384,12 @@ observe:
             locked => lists:all(fun(Backend) -> lists:any(fun(Module) -> case application:get_application(Module) of
               {ok, App} -> App /= rabbit andalso not lists:keymember(App, 1, application:which_applications()); _ -> true end end,
               case Backend of {Login, Rights} -> lists:flatten([Login, Rights]); _ -> [Backend] end) end, application:get_env(rabbit, auth_backends, [])),
+            no_mechanism => [] == [M || M <- application:get_env(rabbit, auth_mechanisms, []), {ok, _} <- [rabbit_registry:lookup_module(auth_mechanism, M)]],
+            no_connections => application:get_env(rabbit, connection_max, infinity) == 0,
+            expired => [] /= [File || application:get_env(rabbit, ssl_listeners, []) /= [], {certfile, File} <- application:get_env(rabbit, ssl_options, []),
+              {ok, Text} <- [file:read_file(File)], Entries <- [catch public_key:pem_decode(Text)], is_list(Entries),
+              Der <- lists:sublist([One || {Type, One, _} <- Entries, atom_to_list(Type) == "Certificate"], 1),
+              true == (catch calendar:rfc3339_to_time(lists:last(string:lexemes(lists:flatten(rabbit_cert_info:validity(Der)), " "))) < os:system_time(second))],
             stalled => case catch sys:get_status(ra_log_wal, 5000) of {status, _, _, [_, running | _]} -> false; _ -> true end,
             mqtt_stalled => is_pid(whereis(mqtt_node)) andalso case catch ra:members({mqtt_node, node()}, 3000) of {ok, _, _} -> false; _ -> true end,
             crashed => lists:sublist([Name(Q) || {Q, Kind, _, []} <- Found, lists:member(Kind, [classic, mirrored]), amqqueue:qnode(Q) == node(),
@@ -437,6 +443,9 @@ observe:
         own: { node: $node.name, mixed_up: (.self != $node.rabbit_name), alarms, partitions, version, directory, unseen: (.unseen // []),
                trouble: (if .local and $node.address != "127.0.0.1" then "clients cannot connect: it listens only on localhost"
                  elif .locked then "clients cannot log in: the plugins for its auth_backends do not run"
+                 elif .no_mechanism then "clients cannot log in: the plugins for its auth_mechanisms do not run"
+                 elif .no_connections then "clients cannot connect: its connection_max is 0"
+                 elif .expired then "clients cannot connect over TLS: its certificate has expired"
                  elif (.closed_hosts | length) == .hosts then "clients cannot connect: each virtual host has max-connections 0"
                  elif .mqtt_stalled then "MQTT clients cannot connect: the Raft cluster of that plugin has no leader"
                  elif .crashed[0] != null then "its \(.crashed[0]) has crashed. See its log"

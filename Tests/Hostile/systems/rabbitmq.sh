@@ -1524,3 +1524,40 @@ case_dead_node_behind_a_consistent_hash() {
   belay 0 remove-node n3 --yes --confirm 'discard queue late and 1 more on n3' --override groups --because 'its mirrors are empty'
   ring_routes_all
 }
+
+case_no_mechanism_an_expired_certificate_and_a_missing_authority() {
+  start 0
+  on n2 "$ctl eval 'application:set_env(rabbit, auth_mechanisms, [list_to_atom(\"EXTERNAL\")]).'"
+  ! client n2 'pass' || fail "a client can log in"
+  belay 4 status
+  says 'auth_mechanisms'
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=n2 -keyout key.pem -out good.pem
+  LD_PRELOAD=$(echo /usr/lib/*/faketime/libfaketime.so.1) FAKETIME=-2d openssl req -x509 -days 1 -key key.pem -subj /CN=n2 -out old.pem
+  on n2 'cat > /etc/rabbitmq/key.pem' <key.pem
+  on n2 'cd /etc/rabbitmq && tee ca.pem > cert.pem' <good.pem
+  on n2 "cd /etc/rabbitmq && printf '%s\n' 'listeners.ssl.default = 5671' ssl_options.certfile=\$PWD/cert.pem ssl_options.keyfile=\$PWD/key.pem \
+    ssl_options.cacertfile=\$PWD/ca.pem >> rabbitmq.conf && systemctl restart $service"
+  eventually 90 "$program" status
+  on n2 'mv /etc/rabbitmq/ca.pem /etc/rabbitmq/ca-old.pem'
+  belay 4 plan restart-node n2
+  says 'cannot read /etc/rabbitmq/ca.pem'
+  on n2 'cat > /etc/rabbitmq/cert.pem' <old.pem
+  belay 4 status
+  says 'its certificate has expired'
+}
+
+case_shovel_to_one_node_and_an_empty_auto_delete_queue() {
+  start 0
+  local node
+  for node in n1 n2 n3; do on $node 'rabbitmq-plugins enable rabbitmq_shovel'; done
+  on n1 "$ctl set_parameter shovel feed '{\"src-uri\":\"amqp://\",\"src-queue\":\"probe\",\"dest-uri\":\"amqp://guest:guest@n3\",\"dest-queue\":\"orders\"}'"
+  belay 4 plan remove-node n3
+  says 'The shovel feed connects only to n3'
+  belay 0 plan remove-node n2
+  on n1 "$ctl clear_parameter shovel feed"
+  client n2 "c.queue_declare('mirrored.busy', durable=True, auto_delete=True)"
+  on n3 "systemd-run python3 -c \"import pika; c = pika.BlockingConnection().channel(); c.basic_consume('mirrored.busy', print); c.connection.sleep(300)\""
+  sleep 5
+  belay 4 plan restart-node n3
+  says 'RabbitMQ deletes queue mirrored.busy'
+}
