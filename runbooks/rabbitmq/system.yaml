@@ -389,7 +389,7 @@ observe:
             expired => [] /= [File || application:get_env(rabbit, ssl_listeners, []) /= [], {certfile, File} <- application:get_env(rabbit, ssl_options, []),
               {ok, Text} <- [file:read_file(File)], Entries <- [catch public_key:pem_decode(Text)], is_list(Entries),
               Der <- lists:sublist([One || {Type, One, _} <- Entries, atom_to_list(Type) == "Certificate"], 1),
-              true == (catch calendar:rfc3339_to_time(lists:last(string:lexemes(lists:flatten(rabbit_cert_info:validity(Der)), " "))) < os:system_time(second))],
+              calendar:rfc3339_to_system_time(lists:last(string:lexemes(lists:flatten(rabbit_cert_info:validity(Der)), " "))) < os:system_time(second)],
             stalled => case catch sys:get_status(ra_log_wal, 5000) of {status, _, _, [_, running | _]} -> false; _ -> true end,
             mqtt_stalled => is_pid(whereis(mqtt_node)) andalso case catch ra:members({mqtt_node, node()}, 3000) of {ok, _, _} -> false; _ -> true end,
             crashed => lists:sublist([Name(Q) || {Q, Kind, _, []} <- Found, lists:member(Kind, [classic, mirrored]), amqqueue:qnode(Q) == node(),
