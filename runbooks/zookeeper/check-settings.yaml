@@ -68,7 +68,7 @@ steps:
       "\([$steps.read.nodes[] | select(.values["quorum.auth.serverRequireSasl"] == "true").node] | join(", ")) would reject the others in an election. "
       + "Restart all members with quorum.auth.learnerRequireSasl=true first, and only then with serverRequireSasl"
 
-  # belay: allow lost-answer because the step `accepts` needs its answer, and `clients` that of a member
+  # belay: allow lost-answer because the step `heard` needs an answer from each server that has answered before
   logins:                                   # a server checks the passwords of all others only when it leads
     diagnose: Read short digests of the passwords for SASL
     when: any($steps.read.nodes[]?; .values["quorum.auth.enableSasl"] != null or .values["java.security.auth.login.config"] != null and ($before.members | all(.name != $inputs.node.name)))
@@ -89,14 +89,20 @@ steps:
       [ -z "$found" ] || printf '%s\n' "$found" | while read -r kind login; do echo "$kind $(printf %s "$login" | sha256sum | cut -c 1-6)"; done
     out: { clients: '[scan("clients (.+)")[0]]', sends: '[scan("sends (.+)")[0]]', accepts: '[scan("accepts (.+)")[0]]' }
 
+  heard:
+    diagnose: Each server that has shown its settings has shown these too
+    when: any($steps.read.nodes[]?; .values["quorum.auth.enableSasl"] != null or .values["java.security.auth.login.config"] != null and ($before.members | all(.name != $inputs.node.name)))
+    expect: '[$steps.read.nodes[] | select(.values != null).node] - [$steps.logins.nodes[]? | select(.sends != null).node] == []'
+    otherwise: |
+      [$steps.read.nodes[] | select(.values != null).node] - [$steps.logins.nodes[]? | select(.sends != null).node]
+      | "belay could not read the file for JAAS on \(join(", ")). Check that ZooKeeper's user can read it"
+
   accepts:
     diagnose: It accepts the password of each other member
     expect: |
       [$steps.logins.nodes[]? | select(.node != $inputs.node.name).sends[]] as $sent
-      | $steps.logins.nodes == null or any($steps.logins.nodes[]; .node == $inputs.node.name and (.sends + .accepts == [] or $sent - .accepts == []))
-    otherwise: |
-      if any($steps.logins.nodes[]; .node == $inputs.node.name) then "As the leader, \($inputs.node.name) would reject other members. Correct the section QuorumServer in its file for JAAS"
-      else "belay could not read the file for JAAS on \($inputs.node.name). Check that ZooKeeper's user can read it" end
+      | all($steps.logins.nodes[]?; .node != $inputs.node.name or .sends + .accepts == [] or $sent - .accepts == [])
+    otherwise: '"As the leader, \($inputs.node.name) would reject other members. Correct the section QuorumServer in its file for JAAS"'
 
   clients:
     diagnose: If it is new, it accepts the clients that a member accepts

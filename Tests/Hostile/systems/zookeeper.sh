@@ -1036,6 +1036,10 @@ case_what_only_a_new_leader_would_find() {
   done
   reboot_with "sed -i /snappy/d $config; printf 'quorum.auth.%sSasl=true\\n' enable learnerRequire >> $config"
   belay 0 plan restart-node n3
+  on n1 'chmod 600 /etc/jaas'
+  belay 4 plan restart-node n3
+  says 'could not read the file for JAAS on n1'
+  on n1 'chmod 644 /etc/jaas'
   on n3 "sed -i 's,user_peer=.a,&old,' /etc/jaas"
   belay 4 restart-node n3 --yes
   says 'would reject other members'
