@@ -87,7 +87,7 @@ before_run: |
       [ -n "$found" ] || exit 0
       sleep 0.2
       again=$(look) || exit
-      found=$(printf '%s\n' "$found" | grep -xF -e "$again")
+      found=$(printf '%s\n' "$again" / "$found" | awk '$0 == "/" { old = 1; next } !old { still[$0]; next } $0 in still') || exit
     done
     [ -z "$found" ] || printf '%s\n' "$found"
   )
