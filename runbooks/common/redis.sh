@@ -44,6 +44,11 @@ beside() (place=$(dirname -- "$1") && shift && as_owner ${here.service} "$place"
 is_running() {              # a server that loads or has lost its master may refuse PING
   said=$(redis info server 2>&1) || case $said in *'Connection refused'*) return 1 ;; *) fail "belay could not check whether Redis runs: $said. If it hangs and another server has its data, kill it first" ;; esac
 }
+check_starting() {          # sets `state` and `job`. The start may still go on: with Type=notify, it takes as long as loading the data
+  unit=$(systemctl show -p ActiveState -p Job ${here.service}) || exit
+  state=$(echo "$unit" | sed -n 's/^ActiveState=//p') job=$(echo "$unit" | sed -n 's/^Job=//p')
+  case $state,$job in failed, | inactive,) fail "Redis has not started. See journalctl -u" ${here.service} ;; esac
+}
 is_off() { ! connects "$${1%:*}" "$${1##*:}"; }    # PLACE. A server that hangs gives no answer either, but it accepts a connection
 next_version() {            # of the program that its unit starts
   unit=$(systemctl show -P ExecStart ${here.service}) || exit

@@ -139,21 +139,16 @@ before_run: |
   }
   after_start() (             # its files lack what the master has confirmed since the stop
     takes_over_unlinked || exit 0
-    pause() {
-      unit=$(systemctl show -p ActiveState -p Job ${here.service}) || exit
-      case $(echo "$unit" | sed -nE 's/^(ActiveState|Job)=//p' | tr -d '\n') in failed | inactive) fail "Redis has not started. See journalctl -u" ${here.service} ;; esac
-      sleep "$1"
-    }
     # belay: allow unbounded-loop because the step has a timeout, and only the operator knows how long a start takes
     until said=$(redis config set cluster-replica-validity-factor 10 2>&1); do
       case $said in *NOPERM* | *ERR* | *AUTH* | *WRONGPASS*) fail "belay could not keep it from taking over with old data: $said" ;; esac
-      pause 0.1
+      check_starting && sleep 0.1
     done
     echo "it has cluster-replica-validity-factor 10 until it follows its master"
     seen=0                    # a master learns only after its start that it has been replaced
     while [ "$seen" -lt 4 ]; do
       if (has_data_of_shard && [ "$(field loading "$(redis info persistence)")" = 0 ]) 2>/dev/null; then seen=$((seen + 1)); else seen=0; fi
-      pause 1
+      check_starting && sleep 1
     done
     redis config set cluster-replica-validity-factor 0
   )

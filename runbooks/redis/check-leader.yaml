@@ -27,10 +27,8 @@ steps:
     diagnose: It could delete replicaof from its file
     at: ${to}
     run: |
-      old=$(follows) && process=$(systemctl show -P MainPID ${here.service}) || exit
-      [ -n "$old" ] || exit 0
-      owner=$(stat -c %U "/proc/$process") && file=$(realpath -- ${here.config_file}) || exit
-      may_write "$process" "$owner" "$file" && may_write "$process" "$owner" "$${file%/*}" ||
+      old=$(follows) || exit
+      [ -z "$old" ] || may_replace ${here.service} ${here.config_file} ||
         fail "Redis cannot rewrite $file, so the new master would be a replica again after a restart. Give the file and its directory to $owner"
 
   sentinels:                                # an open link outlives a changed password, and a failover opens a new one

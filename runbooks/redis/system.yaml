@@ -134,14 +134,9 @@ before_run: |
     exit "$status"
   }
   after_start() (             # Sentinel elects a replica that has no copy yet, and all others would then take its old data
-    look() {                  # the start may still go on: with Type=notify, it takes as long as loading the data
-      unit=$(systemctl show -p ActiveState -p Job ${here.service}) || exit
-      state=$(echo "$unit" | sed -n 's/^ActiveState=//p') job=$(echo "$unit" | sed -n 's/^Job=//p')
-      case $state,$job in failed, | inactive,) fail "Redis has not started. See journalctl -u" ${here.service} ;; esac
-    }
-    look
+    check_starting
     first=$job end=$(($(date +%s) + 30)) info="Redis has not started"
-    until look; { [ -z "$job" ] || [ "$state" = activating ]; } && info=$(redis info replication 2>&1); do    # not the old process
+    until check_starting; { [ -z "$job" ] || [ "$state" = activating ]; } && info=$(redis info replication 2>&1); do    # not the old process
       [ -z "$job" ] || [ "$job" != "$first" ] || end=$(($(date +%s) + 30))
       [ "$(date +%s)" -lt "$end" ] || fail "$info"
       sleep 0.1
@@ -155,7 +150,7 @@ before_run: |
     # belay: allow unbounded-loop because the timeout of the act ends it. Sentinel gives it a new master only after failover-timeout
     until [ "$(field master_link_status "$info")" = up ]; do
       sleep 0.3
-      its=$(redis info replication 2>/dev/null) || { look; continue; }
+      its=$(redis info replication 2>/dev/null) || { check_starting; continue; }
       info=$its
       [ "$(field role "$info")" = slave ] || fail "it has become a master before it had the data, so writes may be lost. See the logs of the sentinels"
       [ "$(field slave_priority "$info")" = 0 ] || bar    # systemd has started it again
@@ -378,10 +373,13 @@ before_run: |
     esac
     [ "$state" = active ]
   }
-  can_save_sentinel() (       # from Redis 6.2 on, it writes a new file beside the old one
+  may_replace() {             # UNIT FILE: sets `owner` and `file`. From Redis 6.2 on, a server writes a new file beside the old one
+    process=$(systemctl show -P MainPID "$1") && owner=$(stat -c %U "/proc/$process") && file=$(realpath -- "$2") || exit
+    may_write "$process" "$owner" "$file" && may_write "$process" "$owner" "$${file%/*}"
+  }
+  can_save_sentinel() (
     has_sentinel || exit 0
-    process=$(systemctl show -P MainPID ${here.sentinel_service}) && owner=$(stat -c %U "/proc/$process") && file=$(realpath -- ${here.sentinel_file}) || exit
-    may_write "$process" "$owner" "$file" && may_write "$process" "$owner" "$${file%/*}" ||
+    may_replace ${here.sentinel_service} ${here.sentinel_file} ||
       fail "its sentinel cannot save $file, and would forget this change at its next start. Give the file and its directory to $owner"
   )
   can_restart_sentinel() (

@@ -16,7 +16,7 @@ steps:
   private:
     diagnose: Its passwords stay private
     at: ${node}
-    run: list=$(setting dynamicConfigFile) || exit; printf '%s\n' "$list" | grep -qE '[.]dynamic[.][0-9a-f]+$' || check_private
+    run: list=$(setting dynamicConfigFile) || exit; is_numbered "$list" || check_private
 
   stores: { use: zookeeper/check-stores, with: { node: "${node}" } }
 

@@ -150,10 +150,11 @@ before_run: |
     began=$(systemctl show --timestamp=us+utc -P InactiveExitTimestamp ${here.service}) && changed=$(find -H "$1" "-newer$${2:-c}t" "$began") || exit
     [ -n "$changed" ]
   }
+  is_numbered() { printf '%s\n' "$1" | grep -qE '[.]dynamic[.][0-9a-f]+$'; }    # LIST of members
   is_edited() {               # since its start. Only a server with `reconfigEnabled` writes a numbered list of members, and then edits this file too
     list=$(setting dynamicConfigFile) || exit
     is_newer_than_server ${here.config_file} || return
-    printf '%s\n' "$list" | grep -qE '[.]dynamic[.][0-9a-f]+$' && is_newer_than_server "$list" m || return 0
+    is_numbered "$list" && is_newer_than_server "$list" m || return 0
     # The list may be a copy from another member. The server itself makes a new file, for the version that it runs with.
     born=$(stat -Lc %W -- "$list") && began=$(date -d "$began" +%s) && conf=$(ask conf) || exit
     [ "$born" != 0 ] && [ "$born" -lt "$began" ] || ! echo "$conf" | grep -qx "version=$${list##*.}"
