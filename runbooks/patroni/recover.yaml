@@ -234,7 +234,7 @@ steps:
     expect: $cluster.leader == $steps.first.name and ([$inputs.left[].name] - [$cluster.members[] | select(.healthy) | .name] == [])
     otherwise: |
       "The leader is \($cluster.leader // "unknown"). \([$cluster.members[] | select(.healthy | not) | "\(.name): \(.why)"] | join("; "))"
-      + if $cluster.members | any(.strict == true) then ". With synchronous_mode_strict, writes need a replica: start one, or switch that off with patronictl edit-config" else "" end
+      + if $cluster.members | any(.strict == true) then ". With synchronous_mode_strict, writes need a replica: start one, or switch synchronous_mode off with patronictl edit-config" else "" end
     within: 5m
     every: 1s
     steady: 3

@@ -626,7 +626,7 @@ observe:
       elif $postgres == null then null
       elif $leads then
         (if $self.role != "standby_leader" and $postgres.read_only == "on" then "it is read-only. Set default_transaction_read_only to off there"
-         elif $postgres.waits == "true" then "writes wait for a synchronous replica. Start one with systemctl start patroni" else "" end)
+         elif $postgres.waits == "true" then "writes wait for a synchronous replica. Start one with systemctl start patroni. If all are lost, switch synchronous_mode off until you have added one" else "" end)
       elif $postgres.recovery != "true" then null
       elif $postgres.unmounted != null then "its tablespace \($postgres.unmounted) is empty. Mount its disk"
       elif $leader == null then "it is read-only, and has no leader"

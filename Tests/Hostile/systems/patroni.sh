@@ -3100,3 +3100,21 @@ case_mounted_data_without_room_and_a_subscription() {
   belay 0 plan "${words[@]:0:3}"
   says 'The subscription feed skips'
 }
+
+case_strict_mode_has_lost_all_replicas() {
+  start 1
+  local node first
+  first=$(leader)
+  write_data
+  configure '{"synchronous_mode": true, "synchronous_mode_strict": true}'
+  eventually 30 prints 1 sql "$first" "select count(*) from pg_stat_replication where sync_state = 'sync'"
+  for node in $(followers); do on "$node" 'systemctl stop patroni'; done
+  eventually 60 eval '! takes_writes'
+  belay 4 add-node n4 --yes
+  says 'switch synchronous_mode off'
+  on "$first" "curl -fsS http://$(address "$first"):8008/config -X PATCH -d '{\"synchronous_mode\": false}'"
+  eventually 60 takes_writes
+  belay 0 add-node n4 --yes
+  takes_writes
+  prints 30000 sql n4 'select count(*) from orders'
+}
