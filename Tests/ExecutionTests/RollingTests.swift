@@ -20,7 +20,7 @@ import Testing
     """
 
   /// A stopped member is unhealthy. The first node's file `acts` is the log of all nodes.
-  private func bench(system: String = "") throws -> Bench {
+  private func bench(system: String = "", runbook: String = "change") throws -> Bench {
     let change = """
       summary: Change each member.
       rolling:
@@ -32,8 +32,9 @@ import Testing
           look: { verify: It is well, run: test ! -e ill }
       """
     var bench = try Bench(
-      "all: { use: mini/change }",
+      "all: { use: mini/\(runbook) }",
       library: [
+        "mini/restart": "summary: Restart each member.\nrolling: { service: db, within: 4s }",
         "mini/change": change, "mini/move-leader": Self.moveLeader,
         "mini/check": "summary: Check it.\nsteps: { look: { verify: It is there, expect: 'true' } }",
       ], system: system)
@@ -52,6 +53,7 @@ import Testing
         "systemctl",
         script: """
           case $1 in stop) up=false ;; start) up=true ;; *) exit ;; esac
+          [ ! -e slow ] || up=false
           [ $2 != --no-block ] || { note begin; exit; }
           note $1; sed -i 's/"healthy":[a-z]*/"healthy":'$up/ "$HOME/view.json"
           """)
@@ -83,6 +85,14 @@ import Testing
     let back = [turn("n1", "restore"), turn("n3", "restore"), ["abdicate n2"], turn("n2", "restore")].flatMap(
       \.self)
     #expect(bench.acts() == forward + back)
+  }
+
+  @Test("rule 1: the rollback of a restart does not interrupt a slow start")
+  func slowStart() async throws {
+    let bench = try bench(runbook: "restart")
+    _ = try await #require(bench.machines[NodeName("n2")]).run("touch slow")
+    #expect(try await bench.start(bench.transport()).rawValue == 6)
+    #expect(bench.acts() == ["stop n2", "start n2", "start n2"])
   }
 
   @Test(

@@ -26,7 +26,7 @@ rolling:
       run: systemctl reset-failed ${member.service}; systemctl start ${member.service} && sync_mirrors
       timeout: ${patience}
       idempotent: true
-      rollback: { run: "systemctl stop ${member.service}", effect: { stop: "${member}" } }
+      rollback: { covered-by: stop }
   after:
     copied:
       verify: Its copies have caught up

@@ -44,12 +44,14 @@ struct RollingReader {
       return nil
     }
 
-    let (first, last) = (stopping(system, unit, within), starting(unit, within))
+    let onlyRestarts = written.isEmpty && after.isEmpty
+    let (first, last) = (stopping(system, unit, within), starting(unit, within, stays: onlyRestarts))
     let own = Set((first + last).map(\.name))
     func replacing(_ steps: Entries) -> [YAMLEntry] {
       entries(steps).map { step in written.first { $0.key.value == step.key.value } ?? step }
     }
-    let handover = written.contains { $0.key.value == "lead" } ? [] : call("back", "\(system)/move-leader")
+    let needsNoHandover = onlyRestarts || written.contains { $0.key.value == "lead" }
+    let handover = needsNoHandover ? [] : call("back", "\(system)/move-leader")
     let all =
       replacing(first) + written.filter { !own.contains($0.key.value) } + replacing(last) + after
       + entries(handover)
@@ -127,8 +129,10 @@ struct RollingReader {
     return [("ready", ready)] + leaving + [("stop", stop)]
   }
 
-  private func starting(_ unit: String, _ within: YAMLNode) -> Entries {
-    let undo = service("stop", unit, within) + [("verify", text("\(Self.serves("member")) | not"))]
+  /// `stays`: nothing has changed on the member. A second stop would only interrupt a slow start.
+  private func starting(_ unit: String, _ within: YAMLNode, stays: Bool) -> Entries {
+    let stop = service("stop", unit, within) + [("verify", text("\(Self.serves("member")) | not"))]
+    let undo = stays ? [("covered-by", text("stop"))] : stop
     let start = act("Start ${member}", service("start", unit, within), undo: undo)
     let settled = mapping([
       ("verify", text("It serves again, and so do all others")),
