@@ -71,6 +71,11 @@ package struct StatusText {
       $0.state == .spare && observation.membership?.member(of: $0.name) != nil
     }
     lines += joined.map { "  inventory: \($0.name) is a member now. Write `state: member` for it" }
+    lines += observation.reports.compactMap { report in
+      observation.membership?.members.first { $0.node == nil && $0.id == report.view?.selfID }.map {
+        "  inventory: the cluster knows \(report.node) as \(visible($0.label)), so belay cannot change it. Correct its address"
+      }
+    }
     lines += notes.map { "  \($0.label): \(visible($0.text))" }
     return lines.joined(separator: "\n") + "\n"
   }

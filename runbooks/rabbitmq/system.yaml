@@ -431,7 +431,8 @@ observe:
       parse: json
   view: |
     .status | if . == null then null elif .stopped then { down: "the RabbitMQ application is not running" } else
-      ([(.alarms[] | "it has a \(.) alarm"), (select((.partitions | length) * 2 >= (.members | length)) | "it is partitioned from \(.partitions | join(", "))"),
+      ([(select((.partitions | length) * 2 >= (.members | length) or .alarms != [] and .partitions != []) | "it is partitioned from \(.partitions | join(", "))"
+          + ([.alarms[] | ", and has a \(.) alarm"][0] // "")), (.alarms[] | "it has a \(.) alarm"),
         (.stopped_hosts[]? | "its virtual host \(.) is stopped. See its log, then run `rabbitmqctl restart_vhost`"),
         (select(.stalled) | "the log of its quorum queues does not answer. Its disk may hang"),
         (select(.deaf and (.drained or .suspended | not)) | "it has no listener for clients")][0]) as $why

@@ -2132,6 +2132,7 @@ case_rollback_during_the_first_copy() {
   eventually 300 grep -E 'undone +rolling.n4.stop|undo +rolling.n4.stop|NOT UNDONE' run.log
   redis n1 config set repl-diskless-sync-delay 0
   wait "$run" || cat run.log
+  prints 1 on n4 'journalctl -u redis-server | grep -c "systemd.*Stopping"'
   prints active on n4 'systemctl is-active redis-server'
   eventually 60 "$program" status
 }
@@ -2143,6 +2144,8 @@ case_names_in_place_of_addresses() {
     for other in n1 n2 n3; do on $node "echo $(address $other) $other.test >> /etc/hosts"; done
     sed -i -E "/^ +$node: /s|address: ([0-9.]+)|address: $node.test, ssh: { host: \1 }|" "$BELAY_INVENTORY"
   done
+  belay 0 status
+  says "the cluster knows n3 as $(address n3):6379"
   belay 4,10 diagnose lab
   says 'this member is not in the inventory'
   never_says 'Nothing found'
