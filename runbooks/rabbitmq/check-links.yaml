@@ -42,7 +42,7 @@ steps:
       + if $inputs.effect == "recover" then ". To accept the loss, add --set lose_in_transit=true" else "" end
 
   pinned:                                   # a loopback address means the node that runs the shovel
-    diagnose: No shovel can connect only to ${node}
+    diagnose: No shovel or federation link can connect only to ${node}
     when: $inputs.effect == "remove" and ($before.members | any(.name == $inputs.node.name and .answered))
     at: ${node}
     run: |
@@ -51,8 +51,13 @@ steps:
           {match, [Host]} -> Host == lists:last(string:lexemes(atom_to_list(node()), "@")) andalso Host /= "localhost"
             orelse [] /= [A || {ok, All} <- [inet:getaddrs(Host, inet, 2000)], A <- All, element(1, A) /= 127, lists:member(A, Own)];
           nomatch -> false end end,
-        #{names => lists:usort([Shovel || P <- rabbit_runtime_parameters:list_component(<<"shovel">>), #{name := Shovel, value := Value} <- [maps:from_list(P)],
-          {Key, Uris} <- rabbit_data_coercion:to_proplist(Value), lists:member(Key, [<<"src-uri">>, <<"dest-uri">>]), lists:all(IsHere, lists:flatten([Uris]))])}'
+        Dynamic = [<<Kind/binary, " ", Link/binary>> || Kind <- [<<"shovel">>, <<"federation-upstream">>], P <- rabbit_runtime_parameters:list_component(Kind),
+          #{name := Link, value := Value} <- [maps:from_list(P)], {Key, Uris} <- rabbit_data_coercion:to_proplist(Value),
+          lists:member(Key, [<<"src-uri">>, <<"dest-uri">>, <<"uri">>]), lists:all(IsHere, lists:flatten([Uris]))],
+        Static = [<<"shovel ", (rabbit_data_coercion:to_binary(Link))/binary>> || N <- Members() -- [node()], lists:member(N, nodes()),
+          {Link, Settings} <- erpc:call(N, application, get_env, [rabbitmq_shovel, shovels, []], 5000), {_, [_ | _] = Side} <- Settings, {Key, Uris} <- Side,
+          lists:member(Key, [uris, brokers, broker]), lists:all(IsHere, case Key of broker -> [Uris]; _ -> Uris end)],
+        #{names => lists:usort(Dynamic ++ Static)}'
     parse: json
     expect: .names == []
-    otherwise: '"The shovel \(.names[:5] | join(", ")) connects only to \($inputs.node.name), and would stop delivering. Give it the URI of another member first"'
+    otherwise: '"The \(.names[:5] | join(", ")) connects only to \($inputs.node.name), and would stop delivering. Give it the URI of another member first"'

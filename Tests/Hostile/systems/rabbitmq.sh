@@ -831,6 +831,10 @@ case_partition_that_has_healed() {
   belay 4 status
   says 'partitioned from'
   never_says '0 of 3'
+  on n3 "$ctl set_disk_free_limit 9000GB"
+  belay 4 status
+  says 'and has a disk alarm'
+  on n3 "$ctl set_disk_free_limit 50MB"
   belay 4 restart-node n3 --yes
   says 'the cluster is split'
   on n3 "systemctl stop $service"
@@ -1555,6 +1559,14 @@ case_shovel_to_one_node_and_an_empty_auto_delete_queue() {
   says 'The shovel feed connects only to n3'
   belay 0 plan remove-node n2
   on n1 "$ctl clear_parameter shovel feed"
+  on n1 "$ctl eval 'application:set_env(rabbitmq_shovel, shovels, [{fixed, [{source, [{uris, [\"amqp://n3\"]}, {queue, <<\"probe\">>}]}]}]).'"
+  belay 4 plan remove-node n3
+  says 'The shovel fixed connects only to n3'
+  on n1 "$ctl eval 'application:unset_env(rabbitmq_shovel, shovels).'"
+  on n1 "rabbitmq-plugins enable rabbitmq_federation && $ctl set_parameter federation-upstream home '{\"uri\":\"amqp://n3\"}'"
+  belay 4 plan remove-node n3
+  says 'The federation-upstream home connects only to n3'
+  on n1 "$ctl clear_parameter federation-upstream home"
   client n2 "c.queue_declare('mirrored.busy', durable=True, auto_delete=True)"
   on n3 "systemd-run python3 -c \"import pika; c = pika.BlockingConnection().channel(); c.basic_consume('mirrored.busy', print); c.connection.sleep(300)\""
   sleep 5
