@@ -45,6 +45,7 @@ steps:
       disk=$(find ${keep.data_dir}/member -type d -exec mountpoint -q {} ';' -print -quit) || exit
       [ -z "$disk" ] || fail "$disk is a mount point, so a rollback could not put the old data back there. Move its files to the disk of" ${keep.data_dir}", and take it out of /etc/fstab"
       check_env_file
+      check_readable
       all=$(settings) || exit
       data=$(path_of data.dir "$all" | tail -n 1)
       [ -z "$data" ] || [ "$data" -ef ${keep.data_dir} ] || fail "etcd would start from $data, but data_dir in the inventory is" ${keep.data_dir}

@@ -261,7 +261,22 @@ before_run: |
     state=$(systemctl show -p ActiveState -p UnitFileState etcd) || exit
     case $state in *=activ* | *=enabled*) fail "systemd starts etcd there. If it is no pod, use remove-node or replace-node. Otherwise run systemctl disable --now etcd there" ;; esac
   }
+  check_readable() {          # [MANIFEST]. belay does not run a start script, so it must not guess what that would do
+    all=$(settings "$@") && command=$(systemctl show -P ExecStart etcd) || exit
+    case $command in '' | *'/etcd ; argv'*) ;; *)
+      text=$(printf '%s\n' "$command" && start_script) && text=$(printf '%s\n' "$text" | grep -v '^ *#') || exit
+      printf '%s\n' "$text" | grep -qE "(^|[ =;'\"]|bin/|etcd[^/ ]*/)etcd([ ;'\"]|\$)" ||
+        fail "belay does not find where the unit starts etcd, so it cannot tell how. Give ExecStart the full path of the program, or of the script that calls it"
+      ! printf '%s\n' "$text" | grep -qE "(^|[;&|]|then) *([.]|source) +[\"']?([^/ \"']|/[^ ]*[\$*])" ||
+        fail "belay cannot tell which file its start script includes. Give that file as a full path, without a variable" ;;
+    esac
+    for value in $(one_per_line "$all" | sed -nE "s/[\"'{}]//g; s/^[^#]*(data|wal).dir[=: ]+([^ ]*[\$\`][^ ]*).*/\\2/Ip" | tr '*?' __); do
+      case $value in '$'*_DIR) printf '%s\n' "$all" | grep -qE "(^|[ =])$${value#?}=[\"']?/" && continue ;; esac
+      fail "belay cannot tell which data it would start from: its settings name $value. Give that as a full path, without a variable"
+    done
+  }
   check_start() {
+    check_readable "$@"
     forced=$(forces_new "$@") || exit
     [ "$forced" = false ] || fail "a start of etcd there would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER or --force-new-cluster from its settings"
     line=$(settings "$@" | sed -n 's/^Unclear=//p' | head -n 1)

@@ -2744,3 +2744,33 @@ case_setting_of_two_words() {
   belay 4 add-node n4 --yes
   says 'Only n4 has ETCD_PEER_CERT_ALLOWED_CN=etcd_staging'
 }
+
+case_start_script_that_belay_cannot_follow() {
+  start 0
+  script() { printf '%s\n' "$@" | on n1 'cat > /etc/start-etcd'; }
+  write_data
+  on n1 'mkdir /srv/old && cp -a /var/lib/etcd/default /srv/old/'
+  drop_in n1 own ExecStart= 'ExecStart=/bin/sh /etc/start-etcd'
+  # shellcheck disable=SC2016 # the script has variables
+  local plain='exec /usr/bin/etcd --data-dir "${ETCD_DATA_DIR}"' stale=(BASE=/srv/old 'export ETCD_DATA_DIR="$BASE/default"' 'exec etcd')
+  script "$plain"
+  belay 0 plan restart-node n1
+  script "${stale[@]}"
+  belay 4 restart-node n1 --yes
+  says 'cannot tell which data it would start from'
+  script '. ./more' 'exec etcd'
+  belay 4 restart-node n1 --yes
+  says 'which file its start script includes'
+  script 'exec etcd --force-new-cluster'
+  drop_in n1 own WorkingDirectory=/etc ExecStart= 'ExecStart=/bin/sh start-etcd'
+  belay 4 restart-node n1 --yes
+  says 'does not find where the unit starts etcd'
+  prints 3 voters
+  drop_in n1 own ExecStart= 'ExecStart=/bin/sh /etc/start-etcd'
+  script "${stale[@]}"
+  for node in n2 n3; do on $node 'systemctl stop etcd && rm -r /var/lib/etcd/default/member'; done
+  recover_all
+  eventually 30 eval '! takes_writes'
+  belay 4 "${words[@]}" --yes
+  says 'cannot tell which data it would start from'
+}
