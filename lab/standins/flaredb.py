@@ -579,7 +579,8 @@ class StoreAnswers(Answers):
             return self.answer(503, "the store is not registered")
         if method == "GET":
             found = store.keys.get(key)
-            return self.answer(200 if found is not None else 404, "key not found" if found is None else found, "text/plain")
+            absent = "key not found" if assumed("absent-key") else "no value"
+            return self.answer(200 if found is not None else 404, absent if found is None else found, "text/plain")
         if not self.path.startswith("/replica/"):
             for peer, address in store.last["stores"].items():
                 if peer == str(store.id):

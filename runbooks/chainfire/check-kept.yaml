@@ -11,6 +11,6 @@ steps:
     run: status ${here.client_url} 2>/dev/null | grep -E 'raft_index:' || echo stopped
     expect: 'test("raft_index: *[1-9]")'
     otherwise: |
-      "no member leads, and belay cannot read the log of \($here.name). If a member has run on an empty or restored disk, the election can lose the newest writes. "
+      "too few members confirm a leader, and belay cannot read the log of \($here.name). If a member has run on an empty or restored disk, the election can lose the newest writes. "
       + "Keep such a member stopped. If each member that will run has kept its data, override this guard. "
       + "If it is the only member, as after split-brain, first make the others spares in the inventory"

@@ -42,8 +42,9 @@ steps:
     run: |
       umask 077 && cd -- ${out} || exit
       name=chainfire-node-${peer.node_id}
+      case ${peer.address} in *:* | *.*[0-9]) kind=IP ;; *) kind=DNS ;; esac
       openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout "$name.key" -out "$name.csr" -subj "/CN=$name" &&
-      printf 'subjectAltName=IP:%s,DNS:%s\n' ${peer.address} ${peer.name} > "$name.ext" &&
+      printf 'subjectAltName=%s:%s,DNS:%s\n' "$kind" ${peer.address} ${peer.name} > "$name.ext" &&
       openssl x509 -req -in "$name.csr" -CA ca.crt -CAkey ca.key -set_serial "0x$(openssl rand -hex 8)" \
         -days ${days} -extfile "$name.ext" -out "$name.crt" && rm -f -- "$name.csr" "$name.ext"
     rollback: { covered-by: directory }

@@ -21,6 +21,20 @@ steps:
 
   place: { use: chainfire/check-files, with: { nodes: "${node}" } }
 
+  ports:                                    # as `heard` in chainfire/join, which comes after the removal. A stopped server refuses a connection
+    diagnose: The members reach its ports
+    at: healthy - ${node}
+    empty: ok
+    run: |
+      need nc
+      for port in ${node.client_port} ${node.raft_port} ${node.gossip_port}; do
+        [ "$port" != ${node.gossip_port} ] || [ -z ${node.gossip} ] || continue
+        answer=$(nc -vz -w 3 ${node.address} "$port" 2>&1) || case ${node.member.health},$answer in
+          un*refused*) ;;
+          *) fail "it could not join again, because its port $port is closed: belay open-ports" ${node.name}". If gossip uses UDP, set gossip: u in the inventory" ;;
+        esac
+      done
+
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.data_dir}.set-aside", if_mounted: true } }
 
   leave: { use: chainfire/remove-node, with: { node: "${node}", settle: "${settle}" } }

@@ -23,6 +23,17 @@ steps:
     expect: $before.agreed | not
     otherwise: '"the members agree, and only lack a leader: belay start-members"'
 
+  leaders:                                  # belay also sees a disagreement if a file only names another cluster ID
+    diagnose: Read which leader each member follows
+    at: ["${keep}", "${losers}"]
+    run: status ${here.client_url} && client ${here.client_url} member-list
+    out: { view: '[split("\n")[] | select(test("^\\s*leader:|PeerURLs="))] | sort | join(" ")' }
+
+  two:
+    diagnose: They do not all follow one leader
+    expect: '[$steps.leaders.nodes[].view] | unique | length > 1 or (.[0] | test("leader: *[0-9]") | not)'
+    otherwise: '"All of them follow one leader and list the same members, so there is no split. \($before.problems | join("; "))"'
+
   place: { use: chainfire/check-files, with: { nodes: "${losers}" } }
 
   sound:

@@ -82,7 +82,7 @@ observe:
     settings:               # for the cluster ID: the client does not print it, and a reinstalled node may have another one
       run: cat -- ${here.config}
       parse:                # [node] and id = 4, or node = { id = 4, … }
-        lines: '^\s*((?<key>id|\[[a-z.]+\])\s*(=\s*(?<value>[0-9]{1,15}))?|(?<table>node|cluster)\s*=\s*\{([^#]*[\s,])?id\s*=\s*(?<id>[0-9]{1,15})\b.*\})\s*(#.*)?$'
+        lines: '^\s*((?<key>id|\[\[?[\w .-]+\]\]?)\s*(=\s*(?<value>[0-9]{1,20}))?|(?<table>node|cluster)\s*=\s*\{([^#]*[\s,])?id\s*=\s*(?<id>[0-9]{1,20})\b.*\})\s*(#.*)?$'
     log: { run: check_log && echo readable }
     trouble: { run: 'problem=$(data_dirs | disk_trouble ${here.unit}) && echo "$${problem:-ok}"' }
   view: |                   # ignores undocumented lines and fields; an incomplete line is an error

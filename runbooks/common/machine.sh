@@ -12,6 +12,9 @@ disk_trouble() {            # [UNIT]: reads directories, and prints the trouble 
       0,* | "$user,$user",d?w*) ;;
       *,d????-??-?) echo "its server cannot write to $place. Check the owner and the mode"; return ;;
     esac
+    # A tool that ran as root leaves such files. The server may need one only for its next write.
+    foreign=$([ "$user" = 0 ] || find -H "$place" -maxdepth 2 '(' -name lost+found -o -name '.?*' ')' ! -path "$place" -prune -o -type f ! -uid "$user" ! -perm /022 -print -quit 2>/dev/null)
+    [ -z "$foreign" ] || { echo "its server cannot write $foreign. Give that file to its user, or move it away"; return; }
     if [ -w "$place" ] || { [ "$(id -u)" != 0 ] && findmnt -no OPTIONS -T "$place" | tail -n 1 | grep -q ^rw; }; then
       free=$(stat -fc '%a/%b %d/%c' -- "$place") || exit    # some file systems count no inodes
       case $free in 0/[1-9]*) problem="is full" ;; *' 0/'[1-9]*) problem="has no free inodes" ;; *) continue ;; esac

@@ -28,9 +28,13 @@ steps:
         openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj "/CN=FlareDB CA" \
           -keyout ca.key -out ca.crt
       }
-    rollback:                               # keeps the files that existed before
+    rollback:                               # keeps the files that existed before. The cluster may use the new CA by now
       run: |
-        [ ! -e ${certs}/.ca-made-${run.id} ] || rm -f -- ${certs}/ca.key ${certs}/ca.crt ${certs}/.ca-made-${run.id}
+        if [ -e ${certs}/.ca-made-${run.id} ]; then
+          kept=$(realpath -- ${certs}).undone-${run.id} && (umask 077 && mkdir -p -- "$kept") || exit
+          for file in ca.key ca.crt; do [ ! -e ${certs}/"$file" ] || mv -t "$kept" -- ${certs}/"$file" || exit; done
+          rm -- ${certs}/.ca-made-${run.id} && echo "the CA is in $kept now" || exit
+        fi
         [ ! -d ${certs} ] || rmdir --ignore-fail-on-non-empty -- ${certs}
 
   each:
@@ -65,4 +69,6 @@ steps:
       sound:
         verify: The certificate is signed by the CA and names the store's address
         at: controller
-        run: openssl verify -CAfile ${certs}/ca.crt -verify_ip ${store.address} ${certs}/flaredb-node-${store.store_id}.crt
+        run: |
+          case ${store.address} in *:* | *.*[0-9]) kind=ip ;; *) kind=hostname ;; esac
+          openssl verify -CAfile ${certs}/ca.crt "-verify_$kind" ${store.address} ${certs}/flaredb-node-${store.store_id}.crt

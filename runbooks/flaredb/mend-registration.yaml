@@ -23,10 +23,15 @@ steps:
       other=$(setting pd_addr < ${node.settings}) && own=$(setting addr < ${node.settings}) || exit
       other=$${other#*//}
       case $other in '' | ${node.pd_address}:${node.pd_port}) exit 0 ;; esac
-      connects "$${other%:*}" "$${other##*:}" || exit 0
+      unasked() {                           # a wrong address, or a PD that is down
+        files=$([ ! -e ${node.data_dir} ] || ls -I lost+found -- ${node.data_dir}) || exit
+        [ -n "$files" ] || exit 0
+        fail "it has data, and $other, which its settings name as PD, gives no list of stores. It may belong to another cluster. If not, move its data away"
+      }
+      connects "$${other%:*}" "$${other##*:}" || unasked
       for scheme in http https; do
         stores=$(request --fail "$scheme://$other/pd/api/v1/stores" 2>/dev/null) && break
-        case $?,$scheme in 22,*) exit 0 ;; *,https) fail "belay could not ask $other, which its settings name as PD, whether it is a store there. If not, correct pd_addr yourself" ;; esac
+        case $?,$scheme in 22,*) unasked ;; *,https) fail "belay could not ask $other, which its settings name as PD, whether it is a store there. If not, correct pd_addr yourself" ;; esac
       done
       printf '%s\n' "$stores" | grep -oE '"address": *"[^"]+' | cut -d '"' -f 4 | grep -qxF -e ${node.address}:${node.store_port} -e "$own" || exit 0
       fail "the PD at $other lists it as a store, so it may belong to another cluster. Remove it there first"

@@ -14,6 +14,11 @@ steps:
     expect: . == "0"
     otherwise: '"\($inputs.node.name) runs FlareDB, and may be the store at \([$before.members[] | select(.name == .address).address] | join(" or ")). Write this address into the inventory"'
 
+  unit:                                     # a member meets this check in the guard `next_start`
+    use: common/check-options
+    when: $before.members | all(.name != $inputs.node.name)
+    with: { node: "${node}", unit: flaredb, programs: flaredb-server, harmless: --config --log-level, config: "${node.settings}" }
+
   # belay: allow stop-without-effect because the node is not a member
   quiet:
     act: Make sure that FlareDB is stopped on the node

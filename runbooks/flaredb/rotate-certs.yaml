@@ -23,7 +23,9 @@ steps:
     when: $inputs.authority == "new"
     needs: []
     at: controller
-    run: openssl verify -CAfile ${certs}/ca-bundle.crt -untrusted ${certs}/placement-driver.crt ${certs}/placement-driver.crt
+    run: |
+      [ -e ${certs}/ca-bundle.crt ] || { echo "there is no ca-bundle.crt in" ${certs}". Write the old CA certificate and the new one into that file" >&2; exit 1; }
+      openssl verify -CAfile ${certs}/ca-bundle.crt -untrusted ${certs}/placement-driver.crt ${certs}/placement-driver.crt
 
   trust_both:
     use: flaredb/trust

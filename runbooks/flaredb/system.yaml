@@ -18,6 +18,7 @@ node:                         # defaults for every node; the inventory can overr
   scheduler: balance-region-scheduler
   store_url: ${scheme}://${address}:${store_port}
   metrics_url: ${scheme}://${address}:${metrics_port}/metrics
+  no_key: key.not.found       # what flaredb-client says of an absent key, with a dot for each blank. Any other error is a failed read
   user: flaredb               # the user that FlareDB runs as
   settings: /etc/centra-cloud/flaredb.toml
   data_dir: /var/lib/flaredb
@@ -73,12 +74,15 @@ before_run: |
   request() {                 # to PD, or for the metrics of a store
     curl --silent --show-error --max-time 5 --cacert ${here.ca_file} --cert ${here.cert_file} --key ${here.key_file} "$@"
   }
-  time_get() {                # in ms. The key may be absent, so a failed get counts too, if the client can reach PD
+  read_key() {                # SECONDS. Sets `said`
+    said=$(timeout "$1" flaredb-client --endpoint ${here.store_url} get test-key 2>&1) && return
+    [ $? != 124 ] || return 124
+    printf '%s\n' "$said" | grep -qi -e ${here.no_key}
+  }
+  time_get() {                # in ms
     begun=$(date +%s%3N)
-    timeout 35 flaredb-client --endpoint ${here.store_url} get test-key >/dev/null 2>&1 || [ $? = 124 ] || failed=yes
-    ended=$(date +%s%3N)
-    [ -z "$failed" ] || flaredb-client --endpoint ${here.pd_endpoint} cluster-status >&2 || return
-    echo $((ended - begun))
+    read_key 35 || [ $? = 124 ] || { printf '%s\n' "$said" >&2; return 1; }
+    echo $(($(date +%s%3N) - begun))
   }
 
 wipe:
@@ -106,8 +110,7 @@ observe:
         case $${sockets:+open},$metrics in ,* | *flaredb_store_state*) ;; *)
           began=$(TZ=UTC systemctl show -P InactiveExitTimestamp flaredb) || exit
           [ "$(date -d "$${began:-@0}" +%s)" -lt "$(date -d '-25 seconds' +%s)" ] ||
-            said=$(timeout 4 flaredb-client --endpoint ${here.store_url} get test-key 2>&1) || printf '%s\n' "$said" | grep -qi 'key not found' ||
-            fail "it has just started, shows no metrics and answers no read. For 25 s, PD may describe its old process" ;;
+            read_key 4 || fail "it has just started, shows no metrics and answers no read. For 25 s, PD may describe its old process" ;;
         esac
         peers=$(request --max-time 2 ${here.pd_endpoint}/pd/api/v1/stores 2>/dev/null | grep -oE '"address": *"[^"]+' | cut -d '"' -f 4)
         for host in $(echo "$peers" | grep ":"${here.store_port}'$' | cut -d : -f 1 | grep '^[[:alpha:]]' | grep -vxF -- ${here.address}); do
@@ -126,13 +129,15 @@ observe:
         answer=$(request --write-out '\n%{http_code}' ${here.pending_peers}) || exit
         case $answer in *200) echo "$${answer%200}" ;; *404) echo '{}' ;; *) echo "PD does not count the regions:" $answer >&2; exit 1 ;; esac
       parse: json
-    trouble:                  # its port and its metrics answer while its reads hang. The key may be absent, so most errors are an answer
+    trouble:                  # its port and its metrics answer while its reads hang or fail
       run: |
         problem=$(data_dirs | disk_trouble flaredb) || exit
-        [ -n "$problem" ] || [ -z "$(ss -Hltn "sport = :${here.store_port}")" ] || said=$(timeout 6 flaredb-client --endpoint ${here.store_url} get test-key 2>&1) ||
+        [ -n "$problem" ] || [ -z "$(ss -Hltn "sport = :${here.store_port}")" ] || read_key 6 ||
           case $?,$said in
             124,*) problem="it has not answered a read for 6 s" ;;
             *[Cc]ertificate* | *CERTIFICATE*) problem="a read fails on a certificate. See belay diagnose flaredb/tls" ;;
+            *) ! timeout 4 flaredb-client --endpoint ${here.pd_endpoint} cluster-status >/dev/null 2>&1 ||    # else the client itself does not work
+              problem="a read fails: $(printf '%s\n' "$said" | tail -n 1 | cut -c -200)" ;;
           esac
         echo "$${problem:-ok}"
   view: |

@@ -25,6 +25,14 @@ steps:
     diagnose: So does PD
     at: pd
     run: check_tls_paths pd
+    out: { checked: 'true' }
+
+  one_pd:
+    diagnose: PD runs on one machine
+    expect: $steps.pd_paths.nodes | length == 1
+    otherwise: |
+      "PD runs on \([$steps.pd_paths.nodes[].node] | join(", ")). belay does not know its quorum, and would stop them all at once. "
+      + "Change their certificates by hand, or accept an outage with belay run flaredb/reissue-certs"
 
   readable:
     diagnose: The file holds certificates, and they are valid

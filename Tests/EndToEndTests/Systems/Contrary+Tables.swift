@@ -40,6 +40,12 @@ extension Contrary {
         .run("rebalance"),
       ]),
     Contrary(
+      without: ["absent-key"], stage: .flareDB,
+      moves: [
+        .run("restart-node n3", exit: 4, says: "a read fails"), .set("no_key: no.value"),
+        .run("restart-node n3"),
+      ]),
+    Contrary(
       without: ["replicas", "recall"], stage: .flareDB,
       moves: [
         .run("remove-node n3", exit: 4, says: "enough_stores"), .set("replicas: 2"),

@@ -760,3 +760,33 @@ case_repair_runs_nothing_as_root_in_the_data() {
   prints '' on "$node" 'find /var/lib/chainfire ! -user chainfire'
   is_whole 3
 }
+
+case_tables_of_members_in_the_settings() {
+  start 0
+  local file=/etc/centra-cloud/chainfire.toml
+  on n1 "sed -i /^initial_members/d $file; printf '[[cluster.initial_members]]\nid = %s\n' 1 2 3 >> $file"
+  belay 0 status
+  on n1 "sed -i '/^.cluster.$/,/^id/ s/^id = .*/id = 7012345678901234567/' $file"
+  belay 4 status
+  says 'different clusters: 1, 7012345678901234567'
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'there is no split'
+  prints 3 member_count
+}
+
+case_rejoin_behind_a_closed_port() {
+  start 0
+  on n1 'standin fault close-port 2381'
+  belay 4 rejoin n1 --yes
+  says 'port 2381 is closed'
+  prints 3 member_count
+}
+
+case_file_of_root_in_the_data() {
+  start 0
+  on n1 'touch /var/lib/chainfire/raft.json.new'
+  belay 4 backup n2 --yes
+  says 'cannot write /var/lib/chainfire/raft.json.new'
+  takes_writes
+}

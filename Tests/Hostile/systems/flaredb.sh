@@ -551,6 +551,11 @@ case_settings_with_tabs_and_single_quotes() {
   { on n1 'cat /etc/centra-cloud/certs/ca.crt'; cat new/ca.crt; } > new/ca-bundle.crt
   belay 4 rotate-certs --set "certs=$PWD/new" --set authority=new --yes
   says 'it reads /etc/other/ca.crt'
+  on n1 'tar -cP /etc/systemd/system/placement-driver.service /etc/centra-cloud/p*.toml /etc/centra-cloud/certs/placement-driver.*' | on n3 'tar -xP && systemctl daemon-reload'
+  on n2 'sed -i s,/etc/other,/etc/centra-cloud/certs, /etc/centra-cloud/flaredb.toml'
+  sed -i -E 's/(pd"?: *)\["?n1"?\]/\1[n1, n3]/' "$BELAY_INVENTORY"
+  belay 4 rotate-certs --set "certs=$PWD/new" --set authority=new --yes
+  says 'would stop them all at once'
 }
 
 case_registration_of_a_store_with_another_port() {
@@ -644,4 +649,33 @@ case_store_of_another_pd() {
   eventually 20 on n4 'nc -z 127.0.0.1 3379'
   belay 4 run flaredb/mend-registration --set node=n4 --set cause=settings --yes
   says 'may belong to another cluster'
+  on n4 'mkdir -p /var/lib/flaredb && echo {} > /var/lib/flaredb/keys.json && sed -i s/3379/3380/ /etc/centra-cloud/flaredb.toml'
+  belay 4 run flaredb/mend-registration --set node=n4 --set cause=settings --yes
+  says 'gives no list of stores'
+}
+
+case_store_that_fails_each_read() {
+  start 0
+  on n2 "runuser -u flaredb -- prlimit --nproc=1: --pid $(on n2 'systemctl show -P MainPID flaredb')"
+  eventually 10 eval '! client n2 put probe 1'
+  eventually 60 eval "'$program' status | grep 'a read fails'"
+  belay 4 status
+  belay 4 restart-node n3 --yes
+}
+
+case_spare_whose_unit_reads_another_file() {
+  start 1
+  on n4 "printf '%s\n' 'store_id = 9' 'addr = \"$(address n4):2479\"' 'data_dir = \"/tmp/d\"' 'pd_addr = \"$(address n1):2379\"' > /etc/other.toml"
+  drop_in n4 own ExecStart= 'ExecStart=/usr/local/bin/flaredb-server --config /etc/other.toml'
+  belay 4,5 replace-node n2 --with n4 --yes
+  says 'its unit names /etc/other.toml'
+  prints 3 member_count
+}
+
+case_rollback_keeps_a_new_authority() {
+  start 0
+  belay 0 run flaredb/make-certs --set stores=n1 --set "certs=$PWD/new" --yes
+  cp new/ca.key ca.key
+  belay 0 rollback last --yes
+  cmp ca.key new.undone-*/ca.key
 }
