@@ -41,7 +41,8 @@ steps:
         case $unit in *DynamicUser=yes*) [ "$(stat -Lc %U -- "$file")" = root ] || continue ;; esac
         as_server test -w "$file" || fail "it would not start: the user $user cannot write $file"
       done
-      outputs=$(one_per_line "$all" | grep -iE '^[^#]*log.outputs' | tail -n 1 | grep -oE '/[[:alnum:]_./+@-]+')
+      outputs=$(one_per_line "$all" | awk 'tolower($0) ~ /^[^#]*log.outputs/ { found = $0; list = 1; next }
+        list && /^ *(- |#|$)/ { if (/^ *-/) found = found $0; next } { list = 0 } END { print found }' | grep -oE '/[[:alnum:]_./+@-]+')
       [ -z "$user" ] || for file in $outputs; do
         for own in /dev $(printf '%s\n' "$unit" | sed -n 's/^LogsDirectory=//p'); do    # systemd gives it that directory
           case $file in "$own"/* | /var/log/"$own"/*) [ "$own" != /dev ] && [ -e "$file" ] || continue 2 ;; esac

@@ -45,7 +45,7 @@ steps:
       disk=$(find ${keep.data_dir}/member -type d -exec mountpoint -q {} ';' -print -quit) || exit
       [ -z "$disk" ] || fail "$disk is a mount point, so a rollback could not put the old data back there. Move its files to the disk of" ${keep.data_dir}", and take it out of /etc/fstab"
       check_env_file
-      check_readable
+      check_paths
       all=$(settings) || exit
       data=$(path_of data.dir "$all" | tail -n 1)
       [ -z "$data" ] || [ "$data" -ef ${keep.data_dir} ] || fail "etcd would start from $data, but data_dir in the inventory is" ${keep.data_dir}
@@ -237,6 +237,11 @@ steps:
     act: Configure later starts to keep this cluster
     at: ${keep}
     file: { path: "${keep.env_file}", format: env, remove: [ETCD_FORCE_NEW_CLUSTER] }
+
+  own_data:                                 # whatever belay may have missed in its settings
+    verify: It runs with the data that belay has kept
+    at: ${keep}
+    run: check_runs_from ${keep.data_dir}
 
   # Its database may be ahead of the shortened log. etcd then ignores one request for each missing entry.
   # `alarm list` goes through the log and changes nothing, so it fills that gap.

@@ -60,6 +60,14 @@ before_run: |
           else if (c == state) state = ""
         return state ~ /["\047]/ }
       FNR == 1 { open = hides = 0 }
+      function expanded(text,  done, word, value) {     # as systemd does. A variable with options stays, and gets a line of its own
+        while (match(text, /[$]([{][A-Za-z0-9_]+[}]|[A-Za-z0-9_]+)/)) {
+          word = name = substr(text, RSTART, RLENGTH); done = done substr(text, 1, RSTART - 1); text = substr(text, RSTART + RLENGTH)
+          gsub(/[{}$]/, "", name)
+          value = (name in last) && !index(unset, " " name " ") && (word ~ /[{]/ || done ~ / $/) ? texts[last[name]] : ""
+          sub(/^[^=]*=[ \t]*/, "", value); gsub(/["\047]|[ \t]+$/, "", value)
+          done = done (value ~ /^[^ -][^ ]*$/ ? value : word) }
+        return done text }
       NR == FNR { gsub(/#/, "_")
         if (/^ExecStart=/) command = $0
         if (sub(/^UnsetEnvironment=/, "")) unset = " " $0 " "
@@ -67,7 +75,7 @@ before_run: |
           word = substr($0, RSTART, RLENGTH); $0 = substr($0, RSTART + RLENGTH)
           if (sub(/^"/, "", word)) sub(/=/, "=\"", word)
           keep(word) }
-        else if (/^(ExecStart|EnvironmentFiles)=/) print; else keep($0)
+        else if (/^EnvironmentFiles=/) print; else if (/^ExecStart=/) commands[++calls] = $0; else keep($0)
         next }
       { sub(/\r$/, ""); assigns = /^[ \t]*[A-Za-z_][A-Za-z0-9_]*[ \t]*=/ }
       (open || hides) && /^[ \t]*[A-Z]+_[A-Z0-9_]+[ \t]*=/ { print "Unclear=line " FNR " of " FILENAME }
@@ -75,7 +83,8 @@ before_run: |
       { hides = /^[ \t]*[#;].*\\$/ }
       /^[ \t]*export / { print }
       assigns { sub(/^[ \t]+/, ""); keep($0); state = ""; open = goes_on(substr($0, index($0, "=") + 1)) }
-      END { for (i = 1; i <= count; i++) if (last[name = names[i]] == i && !index(unset, " " name " ") && name !~ /^(Environment$|etcd_)/ &&
+      END { for (i = 1; i <= calls; i++) print (commands[i] ~ /\/etcd ; argv/ ? expanded(commands[i]) : commands[i])
+        for (i = 1; i <= count; i++) if (last[name = names[i]] == i && !index(unset, " " name " ") && name !~ /^(Environment$|etcd_)/ &&
         (command !~ /\/etcd ; argv/ || command ~ "[$][{]?" name "[^A-Za-z0-9_]" || name ~ /^ETCD_/ && texts[i] !~ /^[^=]*=[ \t"\047]*--?[a-z]/)) print texts[i] }' - "$@") || exit
     printf '%s\n' "$lines" | contents /dev/stdin
   )
@@ -106,7 +115,28 @@ before_run: |
       if (names[i] !~ /^[A-Z0-9_]+_(DIR|FILE)$/ || names[i] ~ /^ETCD_(DATA_DIR|WAL_DIR|.*_FILE)$/ || all ~ "[$][{]?" names[i]) print lines[i] }'
     contents $(printf '%s\n' "$first" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./+@-]+).*|\1|Ip')
   }
+  check_script() {            # belay does not run a start script, so it must not guess what that would do
+    command=$(systemctl show -P ExecStart etcd) || exit
+    case $command in '' | *'/etcd ; argv'*) return ;; esac
+    text=$(printf '%s\n' "$command" && start_script) && text=$(printf '%s\n' "$text" | grep -v '^ *#') || exit
+    printf '%s\n' "$text" | grep -qE "(^|[ =;'\"]|bin/|etcd[^/ ]*/)etcd([ ;'\"]|\$)" && ! printf '%s\n' "$command" | grep -qE '(exec|&&|;) +[.]/' ||
+      fail "belay does not find where the unit starts etcd, so it cannot tell how. Give ExecStart the full path of the program, or of the script that calls it"
+    ! printf '%s\n' "$text" | grep -qE "(^|[;&|]|then) *([.]|source) +[\"']?([^/ \"']|/[^ ]*[\$*])" ||
+      fail "belay cannot tell which file its start script includes. Give that file as a full path, without a variable"
+  }
+  check_paths() {             # [MANIFEST]. `path_of` finds only a full path, or a variable such as CERT_FILE that has one
+    check_script
+    all=$(settings "$@") || exit
+    unclear=$(one_per_line "$all" | tr -d "\"'{}" | awk '/^ *#/ { next } { line = tolower($0); gsub(/-/, "_", line) }
+      match(line, /^[a-z0-9_]+=\//) { known[substr(line, 1, RLENGTH - 2)] }
+      match(line, /((data|wal)_dir|(cert|key|ca|crl)_file|log_outputs)[=: ]+[^ ]*[$`][^ ]*/) {
+        settings[++count] = substr($0, RSTART, RLENGTH); key = value = substr(line, RSTART, RLENGTH); sub(/[=: ].*/, "", key); sub(/^[^=: ]*[=: ]+[$]/, "", value)
+        names[count] = value ~ key "$" ? value : "" }
+      END { for (i = 1; i <= count; i++) if (!(names[i] in known)) { print settings[i]; exit } }') || exit
+    [ -z "$unclear" ] || fail "belay cannot tell which files etcd would use: its settings have $unclear. Give that as a full path, without a variable"
+  }
   forces_new() {              # [MANIFEST]: prints true or false
+    check_script
     all=$(settings "$@") || return
     # An upgrade or a reboot loads changes of the unit that systemd does not show yet.
     all=$(printf '%s\n' "$all" && contents /etc/systemd/system/etcd.service /etc/systemd/system/etcd.service.d/*.conf && start_script) || return
@@ -188,6 +218,7 @@ before_run: |
     printf '%s\n' "$files" | while read -r name file; do echo "$name $(megabytes_in "$file")"; done
   }
   expired_certificates() {    # open connections outlive them
+    check_paths
     all=$(settings) && all=$(one_per_line "$all") || return
     for file in $(path_of cert.file "$all" | sort -u); do
       said=$(openssl x509 -noout -checkend 0 -in "$file" 2>&1) || case $said in *'will expire'*) echo "$file"; continue ;; *) fail "belay could not read $file: $said" ;; esac
@@ -261,22 +292,8 @@ before_run: |
     state=$(systemctl show -p ActiveState -p UnitFileState etcd) || exit
     case $state in *=activ* | *=enabled*) fail "systemd starts etcd there. If it is no pod, use remove-node or replace-node. Otherwise run systemctl disable --now etcd there" ;; esac
   }
-  check_readable() {          # [MANIFEST]. belay does not run a start script, so it must not guess what that would do
-    all=$(settings "$@") && command=$(systemctl show -P ExecStart etcd) || exit
-    case $command in '' | *'/etcd ; argv'*) ;; *)
-      text=$(printf '%s\n' "$command" && start_script) && text=$(printf '%s\n' "$text" | grep -v '^ *#') || exit
-      printf '%s\n' "$text" | grep -qE "(^|[ =;'\"]|bin/|etcd[^/ ]*/)etcd([ ;'\"]|\$)" ||
-        fail "belay does not find where the unit starts etcd, so it cannot tell how. Give ExecStart the full path of the program, or of the script that calls it"
-      ! printf '%s\n' "$text" | grep -qE "(^|[;&|]|then) *([.]|source) +[\"']?([^/ \"']|/[^ ]*[\$*])" ||
-        fail "belay cannot tell which file its start script includes. Give that file as a full path, without a variable" ;;
-    esac
-    for value in $(one_per_line "$all" | sed -nE "s/[\"'{}]//g; s/^[^#]*(data|wal).dir[=: ]+([^ ]*[\$\`][^ ]*).*/\\2/Ip" | tr '*?' __); do
-      case $value in '$'*_DIR) printf '%s\n' "$all" | grep -qE "(^|[ =])$${value#?}=[\"']?/" && continue ;; esac
-      fail "belay cannot tell which data it would start from: its settings name $value. Give that as a full path, without a variable"
-    done
-  }
   check_start() {
-    check_readable "$@"
+    check_paths "$@"
     forced=$(forces_new "$@") || exit
     [ "$forced" = false ] || fail "a start of etcd there would remove all other members. Delete ETCD_FORCE_NEW_CLUSTER or --force-new-cluster from its settings"
     line=$(settings "$@" | sed -n 's/^Unclear=//p' | head -n 1)
@@ -404,6 +421,10 @@ before_run: |
       case $${url#*//} in localhost:* | '['*) ;; *[a-zA-Z]*) fail "etcd cannot listen on the name in $url. Set listen_peer_url and listen_client_url in the inventory, with its IP address" ;; esac
     done
     case ${here.client_url} in *//${here.address}:*) ;; *//127.* | *//localhost:* | *'//[::1]'*) fail "it would tell clients a loopback address. Correct client_url in the inventory" ;; esac
+    case ${here.address} in 127.*) ;; *)
+      ! grep -qE "^ *[0-9]+: (0100007F|00000000):$(printf %04X ${here.client_port}) 0+:0000 0A" /proc/net/tcp ||
+        fail "another program listens at 127.0.0.1:"${here.client_port}", where a new member listens too. Stop it, or give it another port" ;;
+    esac
     check_start
     check_env_file
     check_log_dir

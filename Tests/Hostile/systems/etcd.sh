@@ -755,7 +755,7 @@ case_unit_that_reads_other_files() {
   unit Environment=ETCD_FORCE_NEW_CLUSTER=true
   belay 4 restart-node n3 --yes
   says 'would remove all other members'
-  unit Environment=FILE=/etc/etcd.yml ExecStart= "ExecStart=/usr/bin/etcd --config-file \${FILE}"
+  unit ExecStart= "ExecStart=/usr/bin/etcd --config-file \${FILE}"
   on n3 'systemctl daemon-reload'
   belay 4 restart-node n3 --yes
   says 'cannot tell which config-file'
@@ -2757,7 +2757,7 @@ case_start_script_that_belay_cannot_follow() {
   belay 0 plan restart-node n1
   script "${stale[@]}"
   belay 4 restart-node n1 --yes
-  says 'cannot tell which data it would start from'
+  says 'cannot tell which files etcd would use'
   script '. ./more' 'exec etcd'
   belay 4 restart-node n1 --yes
   says 'which file its start script includes'
@@ -2772,5 +2772,29 @@ case_start_script_that_belay_cannot_follow() {
   recover_all
   eventually 30 eval '! takes_writes'
   belay 4 "${words[@]}" --yes
-  says 'cannot tell which data it would start from'
+  says 'cannot tell which files etcd would use'
+}
+
+# shellcheck disable=SC2016 # these are variables of systemd
+case_variables_in_the_command_of_the_unit() {
+  start 1
+  local node
+  for node in n1 n2 n3 n4; do
+    on $node 'printf "%s\n" RETENTION=720h PKI=/etc/etcd/pki >> /etc/default/etcd'
+    drop_in $node own ExecStart= 'ExecStart=/usr/bin/etcd --auto-compaction-retention=${RETENTION}'
+  done
+  belay 0 plan add-node n4
+  on n4 'echo RETENTION=5s >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'Only n4 has ETCD_AUTO_COMPACTION_RETENTION=5s'
+  on n4 'echo RETENTION=720h >> /etc/default/etcd && systemd-run nc -kl 127.0.0.1 2379'
+  belay 4 add-node n4 --yes
+  says 'another program listens at 127.0.0.1:2379'
+  drop_in n3 own ExecStart= 'ExecStart=/usr/bin/etcd --client-crl-file ${PKI}/absent.crl'
+  belay 4 restart-node n3 --yes
+  says 'cannot read /etc/etcd/pki/absent.crl'
+  on n3 'printf "%s\n" "data-dir: /var/lib/etcd/default" log-outputs: "  - stderr" "  - /var/log/etcd.log" > /etc/etcd.yml && touch /var/log/etcd.log'
+  drop_in n3 own ExecStart= 'ExecStart=/usr/bin/etcd --config-file /etc/etcd.yml'
+  belay 4 restart-node n3 --yes
+  says 'cannot write /var/log/etcd.log'
 }
