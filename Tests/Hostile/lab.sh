@@ -92,3 +92,9 @@ drop_in() {
 
 # inventory_says NODE member|spare
 inventory_says() { sed -i -E "/^ +$1: /s/state: [a-z]+/state: $2/" "$BELAY_INVENTORY"; }
+
+# without_birth_times NODE: `stat` answers as on XFS version 4.
+without_birth_times() {
+  # shellcheck disable=SC2016 # the script has variables
+  printf '%s\n' '#!/bin/bash' 'exec /usr/bin/stat "${@//%W/0}"' | on "$1" 'cat > /usr/local/bin/stat && chmod 755 /usr/local/bin/stat'
+}

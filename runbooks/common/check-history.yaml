@@ -21,12 +21,14 @@ steps:
     out:
       names: |
         [$steps.ages.nodes[]?] | (map(select(.node == $inputs.node.name))[0].changed // 0) as $last
-        | map(select($last > 0 and .born > $last and .node != $inputs.node.name and (.node | IN($before.voters[].name))).node)
+        | map(select($last > 0 and (.born == 0 or .born > $last) and .node != $inputs.node.name and (.node | IN($before.voters[].name))).node)
 
   kept:                                     # each acknowledged write is on a majority
     diagnose: Enough of the others have kept their data
     expect: |
       $steps.newer.names == [] or (($steps.newer.names | length) + ([$before.voters[] | select(.healthy | not)] | length)) * 2 <= ($before.voters | length)
     otherwise: |
-      "By the age of their data, \($steps.newer.names | join(" and ")) began without data or from a backup after \($inputs.node.name) had stopped, so \($inputs.node.name) may have the only copy of some changes. "
-      + "To keep them, stop the others, move their data away, and use belay recover. To give them up, override this guard"
+      [$steps.ages.nodes[] | select(.born == 0 and (.node | IN($steps.newer.names[]))).node] as $unknown | if $unknown != [] then
+      "belay cannot tell how old the data of \($unknown | join(" and ")) is: the file system does not record it. If none of them has lost its data since \($inputs.node.name) stopped, override this guard"
+      else "By the age of their data, \($steps.newer.names | join(" and ")) began without data or from a backup after \($inputs.node.name) had stopped, so \($inputs.node.name) may have the only copy of some changes. "
+      + "To keep them, stop the others, move their data away, and use belay recover. To give them up, override this guard" end

@@ -212,7 +212,9 @@ before_run: |
     check_room "$@"
     for place; do ! lacks_next_log "$place" || fail "etcd there could not reserve its next log file, and will exit when it needs it. Restart that member first"; done
   }
-  data_times() { find_log && if [ -d "$log" ]; then echo $(stat -Lc %W -- "$log") $({ echo 0; find -H "$log" -name '*.wal' -printf '%Ts\n'; } | sort -n | tail -n 1); else echo 0 0; fi; }
+  # Without a time of birth, as on old XFS: `member` last changed when etcd began there, or later.
+  born() { stat -Lc %W -- "$log" | grep '^[1-9]' || stat -Lc %Z -- "$data/member"; }
+  data_times() { find_log && if [ -d "$log" ]; then echo $(born || echo 0) $({ echo 0; find -H "$log" -name '*.wal' -printf '%Ts\n'; } | sort -n | tail -n 1); else echo 0 0; fi; }
   log_files() {               # prints the name and the megabytes of each one
     find_log && files=$(find -H "$log" -ignore_readdir_race -name '*.wal' -printf '%f %p\n') || exit
     printf '%s\n' "$files" | while read -r name file; do echo "$name $(megabytes_in "$file")"; done

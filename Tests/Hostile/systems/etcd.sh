@@ -2169,6 +2169,7 @@ case_majority_that_has_begun_with_empty_disks() {
   eventually 60 takes_writes
   belay 4 restart-node n1 --yes --set patience=30s
   says 'may have the only copy'
+  for node in n1 n2 n3; do without_birth_times $node; done
   belay 4 plan remove-node n1
   says 'may have the only copy'
 }

@@ -1831,3 +1831,16 @@ case_second_member_fails_during_a_restart() {
   wait "$run" || cat run.log
   eventually 60 takes_writes
 }
+
+case_file_system_without_birth_times() {
+  start 0
+  write_data
+  local node
+  for node in n1 n2 n3; do without_birth_times $node; done
+  belay 0 restart-node n1 --yes
+  on n3 "systemctl stop $service"
+  eventually 60 takes_writes
+  belay 4 restart-node n3 --yes
+  says 'cannot tell how old the data of n1 and n2 is'
+  belay 0 restart-node n3 --yes --override history --because 'no disk was changed'
+}
