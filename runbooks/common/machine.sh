@@ -13,13 +13,20 @@ disk_trouble() {            # [UNIT]: reads directories, and prints the trouble 
       *,d????-??-?) echo "its server cannot write to $place. Check the owner and the mode"; return ;;
     esac
     # A tool that ran as root leaves such files. The server may need one only for its next write.
-    foreign=$([ "$user" = 0 ] || find -H "$place" -maxdepth 2 '(' -name lost+found -o -name '.?*' ')' ! -path "$place" -prune -o -type f ! -uid "$user" ! -perm /022 -print -quit 2>/dev/null)
-    [ -z "$foreign" ] || { echo "its server cannot write $foreign. Give that file to its user, or move it away"; return; }
-    if [ -w "$place" ] || { [ "$(id -u)" != 0 ] && findmnt -no OPTIONS -T "$place" | tail -n 1 | grep -q ^rw; }; then
-      free=$(stat -fc '%a/%b %d/%c' -- "$place") || exit    # some file systems count no inodes
-      case $free in 0/[1-9]*) problem="is full" ;; *' 0/'[1-9]*) problem="has no free inodes" ;; *) continue ;; esac
-    else problem="is read-only"; fi
-    echo "the disk of $(realpath -- "$place") $problem"; return
+    [ "$user" = 0 ] || for part in "$place"/ "$place"/*/; do
+      case $part in */lost+found/) continue ;; esac
+      foreign=$(ls -lnq --time-style=+%s -- "$part" 2>/dev/null | grep '^-....-..-' | tr -s ' ' | grep -v "^[^ ]* [0-9]* $user " | head -n 1 | cut -d ' ' -f 7-)
+      [ -z "$foreign" ] || { echo "its server cannot write $part$foreign. Give that file to its user, or move it away"; return; }
+    done
+    top=$(realpath -- "$place") && disks=$([ -z "$1" ] || findmnt -rno TARGET) || exit    # with a unit, also the disks inside of it
+    for disk in "$top" $disks; do
+      case $disk in "$top") ;; "$top"/.*) continue ;; "$top"/*) [ -d "$disk" ] || continue ;; *) continue ;; esac
+      if [ -w "$disk" ] || { [ "$(id -u)" != 0 ] && findmnt -no OPTIONS -T "$disk" | tail -n 1 | grep -q ^rw; }; then
+        free=$(stat -fc '%a/%b %d/%c' -- "$disk") || exit    # some file systems count no inodes
+        case $free in 0/[1-9]*) problem="is full" ;; *' 0/'[1-9]*) problem="has no free inodes" ;; *) continue ;; esac
+      else problem="is read-only"; fi
+      echo "the disk of $disk $problem"; return
+    done
   done
 }
 give() {                    # OWNER PATH. The user of a server could put a link to any file into its own directory

@@ -65,6 +65,7 @@ steps:
     at: ${survivor}
     run: |
       files=$(tar -tf ${backup}) || exit
+      tar -tf - < ${backup} >/dev/null 2>&1 || { echo ${backup} "is compressed. Decompress it first" >&2; exit 1; }
       printf '%s\n' "$files" | sed 's|^[.]/||; s|/.*||' | grep -qxF -e node_id -e "$(ls -A -I lost+found -I peers.json -- ${survivor.data_dir} 2>/dev/null | grep . || echo node_id)" ||
         { echo ${backup} "does not have the files of a data directory at its top. Pack it with: tar -C DATA_DIRECTORY -cf FILE ." >&2; exit 1; }
       list=$(tar --numeric-owner --utc --full-time -tvf ${backup}) && written=$(stat -L -c %Y -- ${backup}) || exit

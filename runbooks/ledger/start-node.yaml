@@ -24,6 +24,16 @@ steps:
     run: ss -Hltn "sport = :${leader.rpc_port}"
     out: { everywhere: 'test(" ([*]|0[.]0[.]0[.]0|.::.):[0-9]")' }
 
+  model:
+    diagnose: Read the names in the leader's data directory, and its environment files
+    at: leader
+    run: |
+      [ -n ${here.pod} ] || [ ! -d ${here.data_dir} ] || ls -I lost+found -I peers.json -- ${here.data_dir}/ || exit
+      [ -n ${here.pod}${here.container} ] || systemctl show -P EnvironmentFiles ledger | cut -d ' ' -f 1 | while read -r file; do [ ! -s "$file" ] || echo "$file"; done
+    out:
+      data: 'split("\n") | map(select(test("^/|[.](toml|ya?ml|conf|env|crt|key|pem)$") | not))'
+      settings: 'split("\n") | map(select(startswith("/"))) | join(", ")'
+
   own_unit:
     diagnose: The node has a unit that can join, or belay can write one
     at: ${node}
@@ -36,8 +46,10 @@ steps:
       [ -z "$user" ] || [ "$user" = ${node.user} ] || fail "Its unit runs as $user. Set user to that in the inventory"
       case $all in *${node.data_dir}/peers.json*) ;; *) check_peers ;; esac    # only its first start gets the list of belay
       check_command --join && echo yes
-    expect: . == "yes" or $steps.socket.everywhere
-    otherwise: '"The leader listens on one address, and the unit of belay would listen on all. Give \($inputs.node.name) a unit as on the members"'
+    expect: . == "yes" or $steps.socket.everywhere and $steps.model.settings == ""
+    otherwise: |
+      if $steps.socket.everywhere then "The leader reads \($steps.model.settings), and the unit of belay would not"
+      else "The leader listens on one address, and the unit of belay would listen on all" end + ". Give \($inputs.node.name) a unit as on the members"
     out: { exists: . == "yes" }
 
   install:
@@ -57,6 +69,8 @@ steps:
       [ ! -e ${node.data_dir}/node_id ] || {
         echo "there is data of node_id $(cat ${node.data_dir}/node_id) in" ${node.data_dir}: set it aside first >&2; exit 1; }
       [ ! -d ${node.data_dir} ] || ls -A -- ${node.data_dir}/
+    expect: split("\n") | . - $steps.model.data == .
+    otherwise: '"\($inputs.node.data_dir) has old data there: \(split("\n") | . - (. - $steps.model.data) | join(", ")). Set all of it aside first"'
     out: { files: split("\n") | join("/") }
 
   directory:

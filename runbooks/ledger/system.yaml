@@ -74,13 +74,15 @@ before_run: |
   }
   start_mode() {            # NAME WORDS…: until the next boot, the unit starts with these words in place of its own mode
     unit=$(systemctl cat ledger) && name=$1 && shift || exit
-    command=$(printf '%s\n' "$unit" | sed -nE ':more; /\\$/ { N; s/\\\n/ /; b more; }; s/^ *ExecStart *= *//p' | tail -n 1 |
+    command=$(printf '%s\n' "$unit" | grep -vE '^\s*[#;]' | sed -nE ':more; /\\$/ { N; s/\\\n/ /; b more; }; s/^ *ExecStart *= *//p' | tail -n 1 |
       sed -E 's/\s--(join|single)\b//g; s/\s--(peers|cluster)[= ]+\S+//g')
     [ -n "$command" ] || fail "belay finds no ExecStart in the unit"
     # belay: allow write-in-check because only acts call this function
-    mkdir -p /run/systemd/system/ledger.service.d && printf '[Service]\nExecStart=\nExecStart=%s %s\n' "$command" "$*" > "/run/systemd/system/ledger.service.d/zz-$name.conf" && systemctl daemon-reload
+    mkdir -p /run/systemd/system/ledger.service.d && printf '[Service]\nExecStart=\nExecStart=%s %s\n' "$command" "$*" > "/run/systemd/system/ledger.service.d/zz-$name.conf" && systemctl daemon-reload || exit
+    check_data_dir && check_command "$*"    # as systemd has read it
   }
   check_command() {         # OPTION, after check_data_dir: `start_mode` appends it to the command of the unit
+    [ "$(systemctl show -P NeedDaemonReload ledger)" = no ] || fail "systemd has not loaded a change of its unit. Check that change, and run systemctl daemon-reload there"
     case $data,$all in ?*,*'inferadb-ledger ; argv'*) ;; *) fail "belay cannot add $1 to its unit. Let that start inferadb-ledger itself, with --data" ;; esac
   }
   check_not_single() {

@@ -19,3 +19,14 @@ steps:
       + "Wait until they are copied"
     within: 10s
     every: 1s
+
+  current:                                  # with shares, the counts do not show that a member with a new disk still fetches its shards
+    diagnose: The other members are less than 1 s behind
+    when: $inputs.node.counts != "equal" and ($before.members | length > 1 and any(.name == $inputs.node.name and .healthy))
+    expect: |
+      [$cluster.members[] | select(.healthy and .name != $inputs.node.name).id] as $others
+      | [$cluster.members[] | .id as $from | .lags[]? | {of: (.of + if .of == [] then [$from] else [] end), seconds}] as $lags
+      | $others | all(. as $id | [$lags[] | select(.of | index($id)).seconds] | length > 0 and all(. != null and . < 1))
+    otherwise: '"Another member is behind, or its lag is unknown, so \($inputs.node.name) may have the only whole copy of a shard. Wait, and see belay diagnose"'
+    within: 10s
+    every: 1s

@@ -19,6 +19,13 @@ steps:
     steady: 3
     out: { goal: '[$cluster.members[].assertion_count] | max' }   # under load, the counts never meet
 
+  paths:                                    # the test assertion below goes only one way
+    verify: It and the other members reach each other's port for replication
+    at: ["${node}", healthy]
+    each: { peer: ["${node}", healthy] }
+    run: '[ ${here.name} = ${peer.name} ] || check_replication ${peer.name} ${peer.address} ${peer.rpc_port}'
+    within: 5s
+
   counts:                                   # factor 2 on three nodes cannot give equal counts: `counts` says which rule applies
     verify: Each member has as many assertions as any had a moment ago, or one fewer
     when: $inputs.node.counts == "equal"

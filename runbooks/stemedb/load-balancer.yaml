@@ -60,7 +60,7 @@ steps:
     needs: [backends]
     when: $inputs.kind == "nginx"
     at: ${balancer}
-    run: if [ -s ${balancer.nginx_file} ]; then cat -- ${balancer.nginx_file}; else cat; fi
+    run: public_file ${balancer.nginx_file}
     stdin: |
       # Written by belay; `belay show` tells which run did.
       upstream stemedb_cluster {
@@ -99,7 +99,7 @@ steps:
     needs: [backends]
     when: $inputs.kind == "envoy"
     at: ${balancer}
-    run: if [ -s ${balancer.envoy_file} ]; then cat -- ${balancer.envoy_file}; else cat; fi
+    run: public_file ${balancer.envoy_file}
     stdin: |
       {
         "resources": [

@@ -51,6 +51,17 @@ steps:
       done
       nc -zu -w 1 ${peer.address} ${peer.gossip_port} || { echo "UDP port" ${peer.gossip_port} "of" ${peer.name} "is closed" >&2; exit 1; }
 
+  open:                                     # a port at which nothing listens yet refuses the connection
+    diagnose: No firewall drops the connections between it and the members
+    needs: []
+    at: ["${node}", healthy]
+    each: { peer: ["${node}", healthy] }
+    run: |
+      case ${here.name},${peer.name} in ${node.name},${node.name} | ${without},* | *,${without}) exit 0 ;; ${node.name},* | *,${node.name}) ;; *) exit 0 ;; esac
+      for port in ${peer.gateway_port} ${peer.rpc_port}; do
+        connects ${peer.address} "$port" || case $why in *refused*) ;; *) fail "it gets no answer from TCP port $port of" ${peer.name}". Check the firewall" ;; esac
+      done
+
   room:
     diagnose: There is room for the data
     needs: []

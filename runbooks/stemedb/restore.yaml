@@ -46,6 +46,7 @@ steps:
     timeout: 1h
     run: |                  # a copy of the archive has a new date
       tar -tf ${backup} db wal >/dev/null || exit
+      tar -tf - < ${backup} >/dev/null 2>&1 || { echo ${backup} "is compressed. Decompress it first" >&2; exit 1; }
       list=$(tar --numeric-owner --utc --full-time -tvf ${backup}) && written=$(stat -L -c %Y -- ${backup}) || exit
       printf '%s\n' "$list" | awk '/^-/ && $3 > 0 && $6 ~ /^(db|wal)\// { found = 1 } END { exit !found }' ||
         { echo "db and wal are empty in" ${backup}". Choose another backup" >&2; exit 1; }

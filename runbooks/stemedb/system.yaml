@@ -46,6 +46,12 @@ include: [common/machine.sh, common/user.sh, common/network.sh]
 before_run: |
   data_dirs() { printf '%s\n' ${here.data_dir}/db ${here.data_dir}/wal; }
   set_aside() { data_dirs | while read -r directory; do set_contents_aside "$directory" "$1" || exit; done; }    # SUFFIX
+  public_file() {           # FILE: prints it, or else the standard input. The journal keeps this text
+    [ -s "$1" ] || exec cat
+    private=$(find -L "$1" ! -perm -o=r) || exit
+    [ -z "$private" ] || fail "not everybody may read $1, so it may hold a secret. Edit it yourself, or move the secret to another file"
+    cat -- "$1"
+  }
   post() { curl -sS --max-time 20 -H 'Content-Type: application/json' "$@"; }
   unit_and_file() { echo ${here.service} ${here.config_file}; }
   toml() {                  # prints its settings as TABLE.KEY=VALUE, without quotes and blanks, and the name of each table
@@ -66,9 +72,13 @@ before_run: |
   }
   cut_seeds() {             # gossip goes on while the port for replication is closed
     for host in $(seeds | sed -E 's/.* (.*):[0-9]+$/\1/' | tr -d '[]'); do
-      { connects "$host" ${here.gateway_port} 1 && ! connects "$host" ${here.rpc_port} 2 && connects "$host" ${here.gateway_port} 1 &&
-        echo "it cannot replicate to $host:"${here.rpc_port}; } 2>&1 &
+      { ! connects "$host" ${here.rpc_port} 2 && dropped=$${why:-yes} &&    # a removed member refuses both ports, or is off
+        { connects "$host" ${here.gateway_port} 1 || { [ "$dropped" = yes ] && ping -c 1 -W 1 -- "$host" >/dev/null 2>&1; }; } &&
+        ! connects "$host" ${here.rpc_port} 1 && echo "it cannot replicate to $host:"${here.rpc_port}; } 2>&1 &
     done | sort
+  }
+  check_replication() {     # NAME HOST PORT
+    connects "$2" "$3" || fail "it cannot replicate with $1 ($2:$3), so writes may exist on one member only. Check the firewall"
   }
   copy_to() { post -f -d "{\"target_nodes\": [\"$1\"], \"force\": true}" ${here.sync_url}; }    # ID
   listed() {                # ID
@@ -107,7 +117,7 @@ before_run: |
 wipe:
   allow: [/data/db, /data/wal]
 
-data_programs: [fail, aws, post, copy_to, listed, remove, end_drain, shard, move]
+data_programs: [fail, public_file, check_replication, aws, post, copy_to, listed, remove, end_drain, shard, move]
 observe:
   timeout: 6s
   ask:                      # run on every member, in parallel
@@ -160,7 +170,9 @@ observe:
             sole_copies: (
               # A member is listed as a replica while it still fetches the data.
               ($member.assertion_count // 0 | if $node.counts == "equal" then . * 0.9 - 10 else [., 1] | min end) as $least
-              | [$members[] | select(.status == "UP" and .id != $member.id and (.assertion_count // 0) >= $least)] as $others
+              | def each_shard: .id as $id | (.assertion_count // 0) / ([1, ([$shards[]? | select(.replicas | index($id))] | length)] | max);
+              [$members[] | select(.status == "UP" and .id != $member.id and (.assertion_count // 0) >= $least
+                and ($node.counts == "equal" or each_shard >= ($member | each_shard) / 2 - 10))] as $others
               | if $shards != null then
                   [$shards[] | select((.replicas | index($member.id)) and (.replicas | any(IN($others[].id)) | not))] | length
                 # The shards list no replicas. If every member holds all data, a member with an equal count has a copy.
@@ -187,6 +199,7 @@ guard_runbooks:
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   seeds: { on: remove, use: stemedb/check-seeds }
   heard: { on: remove, use: stemedb/check-heard, except: [stemedb/force-remove] }
+  connected: { on: [stop, remove], use: stemedb/check-paths, except: [stemedb/force-remove] }
   copied: { on: [stop, remove, wipe], use: stemedb/check-copies }
 
 guards:

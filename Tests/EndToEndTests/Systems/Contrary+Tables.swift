@@ -42,8 +42,9 @@ extension Contrary {
     Contrary(
       without: ["absent-key"], stage: .flareDB,
       moves: [
-        .run("restart-node n3", exit: 4, says: "a read fails"), .set("no_key: no.value"),
-        .run("restart-node n3"),
+        .diagnose("flaredb/timeouts", says: "a read fails: no value", not: "Nothing found"),
+        .set("no_key: no.value"),
+        .diagnose("flaredb/timeouts", says: "flaredb/timeouts", not: "a read fails"),
       ]),
     Contrary(
       without: ["replicas", "recall"], stage: .flareDB,

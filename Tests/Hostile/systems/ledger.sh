@@ -442,3 +442,42 @@ case_single_in_a_file_that_the_start_script_reads() {
   belay 4 backup n1 --yes
   says 'Take --single out of /etc/default/ledger'
 }
+
+case_recovery_with_an_edited_unit() {
+  start 0
+  local unit=/etc/systemd/system/ledger.service
+  write_data
+  on n1 "tar -C /var/lib/ledger -czf /root/old.tar.gz . && cp $unit /root/unit && sed -i 's,--data /var/lib/ledger,--data /srv/ledger,' $unit"
+  fault n2 stop-host && fault n3 stop-host
+  recover_all
+  words+=(--set 'lost=n2,n3' --yes)
+  belay 4 "${words[@]}"
+  says 'has not loaded a change'
+  on n1 "sed 's,--data ,\\\\\n# a comment\n  &,' /root/unit > $unit && grep '^# a comment' $unit && systemctl daemon-reload"
+  belay 4 "${words[@]}" --set backup=/root/old.tar.gz --confirm 'lose what n1 has written since the backup'
+  says 'is compressed'
+  belay 0,7 "${words[@]}"
+  eventually 30 prints n1 leader
+  data_is_whole
+}
+
+case_full_disk_inside_the_data_directory() {
+  start 0
+  on n2 'mkdir /var/lib/ledger/raft && mount -t tmpfs -o size=1m,mode=777 t /var/lib/ledger/raft'
+  belay 0 status
+  on n2 'dd if=/dev/zero of=/var/lib/ledger/raft/log bs=64k count=99 || true'
+  belay 4 status
+  says 'the disk of /var/lib/ledger/raft is full'
+}
+
+case_spare_with_old_data_and_without_the_settings() {
+  start 1
+  on n4 'mkdir -p /var/lib/ledger && echo {} > /var/lib/ledger/raft.json'
+  belay 4 add-node n4 --yes
+  says 'has old data there: raft.json'
+  on n4 'rm /var/lib/ledger/raft.json /etc/systemd/system/ledger.service -f && systemctl daemon-reload'
+  local node
+  for node in n1 n2 n3; do on $node 'echo LEDGER__LOG=debug > /etc/ledger.env' && drop_in $node own EnvironmentFile=/etc/ledger.env; done
+  belay 4 add-node n4 --yes
+  says 'The leader reads /etc/ledger.env'
+}

@@ -709,3 +709,37 @@ case_refused_second_order_for_the_same_drain() {
   BELAY_HOME=$scratch/third belay 4 plan remove-node n2
   says 'another member is still leaving'
 }
+
+case_only_gossip_passes_the_firewall() {
+  start 0
+  local node
+  for node in n1 n2 n3; do on $node 'iptables -I INPUT -p tcp --dport 18180:18182 ! -i lo -j DROP'; done
+  belay 4 status
+  says 'cannot replicate'
+  belay 4 backup n3 --yes
+}
+
+case_new_node_that_nobody_can_connect_to() {
+  start 1
+  belay 0 remove-node n3 --yes
+  inventory_says n3 spare
+  on n4 'iptables -I INPUT -p tcp --dport 18182 ! -i lo -j DROP'
+  belay 4 add-node n4 --yes
+  says 'no answer from TCP port 18182 of n4'
+  on n4 'iptables -R INPUT 1 -p tcp --dport 18182 ! -i lo -j REJECT --reject-with tcp-reset'
+  belay 5,6 add-node n4 --yes
+  says 'cannot replicate with n4'
+  eventually 30 prints 2 member_count
+}
+
+case_other_copy_of_a_share_is_still_filled() {
+  start 0
+  sed -i -E '/^ +n[0-9]+: /s|vars: [{]|vars: {"counts":"shares",|' "$BELAY_INVENTORY"
+  on n1 'standin fault placement shares'
+  belay 0 plan backup n1
+  on n1 'standin fault copy-rate 20'
+  on n2 "systemctl stop $service && rm /data/db/assertions.json && systemctl start $service"
+  eventually 30 eval 'ask n2 18180/v1/health | jq -e ".assertion_count > 0"'
+  belay 4 backup n1 --yes
+  says sole_copy
+}
