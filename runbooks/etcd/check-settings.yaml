@@ -54,18 +54,13 @@ steps:
               print "ETCD_" name (name ~ /_(FILE|URLS)$/ ? "" : "=" values[name]) }' | sort
     out: { lines: '[$inputs.node.may_differ | splits("[, ]")] as $free | split("\n") | map(select(split("=")[0] | IN($free[]) | not)) | join(" ")' }
 
-  plain:
-    diagnose: No value is left to a start script
-    expect: '[$steps.read.nodes[]?.lines] | all(test("[$`]") | not)'
-    otherwise: |
-      first($steps.read.nodes[] | .node as $name | .lines | split(" ")[] | select(test("[$`]")) | "\($name) has \(.)")
-      + ", so belay cannot compare it. Write its value there, or name it in the variable may_differ of the inventory"
-
   same:                                     # as the leader, it decides for all members, for example how much history they keep
     diagnose: It has the same settings as a member
-    expect: '[$steps.read.nodes[]?] | map(select(.node == $inputs.node.name))[0] as $own | any(.node != $own.node and .lines == $own.lines)'
+    expect: |                               # a start script may give the same variable another value
+      [$steps.read.nodes[]?] | map(select(.node == $inputs.node.name))[0] as $own | any(.node != $own.node and .lines == $own.lines and (.lines | test("[$`]") | not))
     otherwise: |
-      [$steps.read.nodes[]?] | sort_by(.node != $inputs.node.name) | if length < 2 then "No healthy member tells its settings" else
+      [$steps.read.nodes[]?] | sort_by(.node != $inputs.node.name) | if length < 2 then "No healthy member tells its settings"
+      elif .[0].lines | test("[$`]") then "belay cannot compare \(.[0].lines | split(" ") | map(select(test("[$`]")))[0]). Write its value there, or name it in the variable may_differ of the inventory" else
       ([.[:2], [.[1], .[0]] | .[0].node as $name | map(.lines | split(" ")) | .[0] - .[1] | select(. != []) | "Only \($name) has \(join(", ")). "] | add)
       + "Make them equal in \($inputs.node.env_file), or name them in the variable may_differ of the inventory" end
 

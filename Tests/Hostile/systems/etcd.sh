@@ -2788,6 +2788,9 @@ case_variables_in_the_command_of_the_unit() {
   on n4 'echo RETENTION=5s >> /etc/default/etcd'
   belay 4 add-node n4 --yes
   says 'Only n4 has ETCD_AUTO_COMPACTION_RETENTION=5s'
+  for node in n1 n4; do drop_in $node script ExecStart= 'ExecStart=/bin/sh -c "exec etcd --auto-compaction-retention=$$RETENTION"'; done
+  belay 4 add-node n4 --yes
+  says 'belay cannot compare ETCD_AUTO_COMPACTION_RETENTION'
   on n4 'echo RETENTION=720h >> /etc/default/etcd && systemd-run nc -kl 127.0.0.1 2379'
   belay 4 add-node n4 --yes
   says 'another program listens at 127.0.0.1:2379'
