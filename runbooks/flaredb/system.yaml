@@ -135,9 +135,11 @@ observe:
         [ -n "$problem" ] || [ -z "$(ss -Hltn "sport = :${here.store_port}")" ] || read_key 6 ||
           case $?,$said in
             124,*) problem="it has not answered a read for 6 s" ;;
-            *[Cc]ertificate* | *CERTIFICATE*) problem="a read fails on a certificate. See belay diagnose flaredb/tls" ;;
             *) ! timeout 4 flaredb-client --endpoint ${here.pd_endpoint} cluster-status >/dev/null 2>&1 ||    # else the client itself does not work
-              problem="a read fails: $(printf '%s\n' "$said" | tail -n 1 | cut -c -200)" ;;
+              case $said in
+                *[Cc]ertificate* | *CERTIFICATE*) problem="a read fails on a certificate. See belay diagnose flaredb/tls" ;;
+                *) problem="a read fails: $(printf '%s\n' "$said" | tail -n 1 | cut -c -200)" ;;
+              esac ;;
           esac
         echo "$${problem:-ok}"
   view: |

@@ -41,11 +41,13 @@ steps:
     timeout: 3m
 
   nameless:                                 # an empty server answers in its place, so the others do not count it as failed
-    diagnose: Look for masters without an address
+    diagnose: Look for nodes without an address
     needs: []
     at: members
     run: redis cluster nodes
-    out: { slots: '[scan("(?m)^\\w+ :0@\\S+ master,noaddr \\S+ \\d+ \\d+ \\d+ \\w+ (.+)$")[0]]' }
+    out:
+      slots: '[scan("(?m)^\\w+ :0@\\S+ master,noaddr \\S+ \\d+ \\d+ \\d+ \\w+ (.+)$")[0]]'
+      former: '[scan("(?m)^(\\w+) :0@\\S+ \\S*noaddr \\S+ \\d+ \\d+ \\d+ \\w+$")[0]]'
     timeout: 10s
 
 findings:
@@ -61,6 +63,10 @@ findings:
     severity: critical
     when: '[$steps.nameless.nodes[] | select(.ok).slots[]] | unique'
     means: clients cannot reach the slots ${it}, because their master has started without its nodes.conf. Stop it, and run CLUSTER FAILOVER FORCE on its replica
+  former_node:
+    severity: warning
+    when: '[$steps.nameless.nodes[] | select(.ok).former[]] | unique'
+    means: some nodes still list a node that has since started without its nodes.conf. If that one has joined again, run CLUSTER FORGET ${it} on each node within a minute
   no_agreement:
     severity: critical
     when: $cluster.agreed == false and $cluster.unknown == []

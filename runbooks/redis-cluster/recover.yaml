@@ -74,9 +74,10 @@ steps:
       echo limit:$(redis config get replica-ignore-maxmemory 2>/dev/null)
       echo "$nodes" | awk '
         $3 ~ /myself/ { shard = ($4 == "-" ? $1 : $4); print "flags:" $3 }
+        { heard[$1] = $6 }
         { for (i = 9; i <= NF; i++) if ($i ~ /^[0-9]/) { n = split($i, ends, "-"); slots[$1] += ends[n] - ends[1] + 1 } }
         { for (i = 9; i <= NF; i++) if ($i ~ /^\[/) { moving = moving "," (substr($i, 2) + 0); marks = marks $i } }
-        END { print "moving:" moving; print "marks:" marks; print "shard:" shard; print "slots:" slots[shard] + 0 }'
+        END { print "moving:" moving; print "marks:" marks; print "shard:" shard; print "heard:" heard[shard]; print "slots:" slots[shard] + 0 }'
     parse: keys
     out:
       process: .run_id
@@ -90,6 +91,9 @@ steps:
       histories: '[.master_replid, .master_replid2 | select(test("[^0]"))]'
       until: .second_repl_offset | tonumber
       restarted: .master_link_down_since_seconds == "-1" and (keys | any(test("^db[0-9]+$")))
+      missed: |                             # seconds in which its master still answered, but sent it nothing
+        if .role == "master" or (.heard // "0" | IN("", "0")) then 0
+        else (.master_link_down_since_seconds // 0 | tonumber) - ((.server_time_usec | tonumber) / 1000 - (.heard | tonumber)) / 1000 | floor end
       skipped: .role != "master" and .unexpected_error_replies != "0"
       incomplete: .role != "master" and (.unexpected_error_replies != "0" or .evicted_keys != "0" and (.limit | endswith("yes") | not))
       keys: '[to_entries[] | select(.key | test("^db[0-9]")).value | scan("^keys=([0-9]+)")[0] | tonumber] | add // 0'
@@ -134,8 +138,10 @@ steps:
       processes: '[$steps.copies.nodes[].process] | join(",")'
       masters: '$steps.copies.nodes | group_by(.shard) | map(max_by([.master, .slots, .offset, (.incomplete | not), .keys, (.too_small | not), .rank]).node) | sort | join(",")'
       todo: |
-        $steps.copies.nodes | group_by(.shard) | map(select(all(.restarted)) | map(.node) | join(", ")
-          | "Redis on \(.) has restarted since it last reached its master, and has only what it had saved. Check these keys before you give up the disk of the lost master") | join(". ")
+        $steps.copies.nodes | group_by(.shard) | map((map(.node) | join(", ")) as $names
+          | if all(.restarted) then "Redis on \($names) has restarted since it last reached its master, and has only what it had saved"
+            elif all(.missed > 10) then "\($names) lost its link about \(map(.missed) | min) s before its master failed, and lacks the writes since" else empty end
+          | . + ". Check these keys before you give up the disk of the lost master") | join(". ")
       shards: '[$steps.copies.nodes[].shard] | unique | join(",")'
       rivals: |                             # the other replicas of the lost masters
         $steps.copies.nodes | group_by(.shard) | map(select(any(.master) | not)

@@ -103,6 +103,8 @@ steps:
     out:
       fullest: '{keys: .fullest, bytes: (.fullest * .bytes.sum / ([.bytes.answers, 1] | max))}'
       log: '[.bytes.sum, .keys.sum * 1000] | min'    # at most what the first shard logs when it deletes these keys
+      stays: |                              # at most, and `share` is the most that moves
+        if .bytes.answers == 0 then 1 else [0, 1 - .bytes.sum / [$before.members[] | select(.id == $steps.shards.from).memory][0]] | max end
       share: |
         [$before.members[] | select(.id == $steps.shards.from).memory][0] as $all
         | if .keys.sum == 0 then 0 elif .bytes.answers < .keys.sum * 0.9 then 1 else [1, .bytes.sum / .bytes.answers * .keys.sum / $all] | min end
@@ -141,6 +143,14 @@ steps:
         use: common/check-redis-room
         when: $before.members | any(.name == $inputs.copy.name and .answered and .shard == $inputs.from.member.shard)
         with: { node: "${copy}", beside: "${to}" }
+
+  chain:
+    diagnose: Without slots, no node of the first shard would follow a replica
+    when: $inputs.slots == $steps.shards.owned
+    expect: '[$before.members[] | select(.shard == $steps.shards.from)] | any(.role == "master" and .keeps_its_master) or all(.keeps_its_master != true)'
+    otherwise: |
+      "\([$before.members[] | select(.shard == $steps.shards.from and .keeps_its_master).name] | join(", ")) would not follow the new master. "
+      + "Run CONFIG SET cluster-allow-replica-migration yes there for this move"
 
   login:
     diagnose: Without slots, the first shard could follow the second
@@ -253,7 +263,7 @@ steps:
     expect: |
       ([$before.members[] | select(.name == $here.name and .shard == $steps.shards.from)][0]) as $own
       | $own == null or tonumber > (if $own.as_master.aof then $steps.moving.log + 1000000 else 0 end)
-        + if $steps.saving.nodes | any(.node == $here.name and .points != []) then $own.memory * (1 - $steps.moving.share) else 0 end
+        + if $steps.saving.nodes | any(.node == $here.name and .points != []) then $own.memory * $steps.moving.stays else 0 end
     otherwise: '"It has only \(.) bytes free, and Redis refuses writes when its disk is full. Its append-only file grows with each key that moves, and its next snapshot needs room for the keys that stay. Make room there"'
 
   settings: { use: common/check-redis-settings, with: { node: "${from}", to: "${to}", shards: "true" } }
@@ -288,12 +298,17 @@ steps:
       case $most in *%) most=$(($(field maxmemory "$info" | tr -dc 0-9) / 100 * $${most%?})) ;; esac
       [ "$most" = 0 ] || [ $((largest * 2)) -le "$most" ] ||
         fail "its shard has a key of $largest bytes. Raise maxmemory-clients on the second shard to twice that"
+      most=$(at ${steps.masters.to} config get client-output-buffer-limit) && info=$(at ${steps.masters.to} info replication) || exit
+      most=$(echo "$most" | sed -nE 's/.*(slave|replica) ([0-9]+) .*/\2/p')
+      [ "$(field connected_slaves "$info")" = 0 ] || [ "$most" = 0 ] || [ "$largest" -lt "$most" ] ||
+        fail "its shard has a key of $largest bytes, and the second master would drop its replicas over it. Raise client-output-buffer-limit for replicas there"
       printf '{"largest": %s, "timeout": %s}\n' "$largest" "$(echo "$limit" | tr -dc 0-9)"
     parse: json
     out:
       largest: .largest
       timeout: .timeout
-      probe: '[200000, .largest, 8000000] | sort[1]'
+      probe: |                              # it counts against maxmemory, and a plan must not evict keys
+        [([200000, .largest, 8000000] | sort[1]), ($before.members[] | select(.id == $steps.shards.to and .maxmemory > 0) | [(.maxmemory - .memory) / 4 | floor, 10000] | max)] | min
       peak: .largest * 5                    # a master holds a key several times while it receives it
       moves: '[$before.members[] | select(.id == $steps.shards.from).memory][0] * $steps.moving.share | floor'
     timeout: ${patience}

@@ -237,9 +237,10 @@ observe:
           case $jobs in *nknown\ subcommand*) ;; *) fail "$jobs" ;; esac
         ! printf '%s\n' "$jobs" | sed -n '/^state$/ { n; p; }' | grep -qvxE 'success|failed|cancelled' || echo migrating:yes
         lines=$(redis config get replica-ignore-maxmemory min-replicas-to-write min-replicas-max-lag stop-writes-on-bgsave-error save notify-keyspace-events cluster-preferred-endpoint-type cluster-announce-hostname \
-          cluster-allow-replica-migration cluster-migration-barrier repl-ping-replica-period import-mode cluster-databases cluster-node-timeout 2>&1) ||
+          cluster-allow-replica-migration cluster-migration-barrier repl-ping-replica-period import-mode cluster-databases cluster-node-timeout tls-cluster 2>&1) ||
           case $info$lines in *min_slaves_good_slaves:* | *rdb_last_bgsave_status:err*) fail "$lines" ;;
             *'unknown command'* | *NOPERM*) exit 0 ;; *) fail "$lines" ;; esac   # CONFIG may be renamed. The guard `next_leader` refuses then
+        ! printf '%s\n' "$lines" | paste -d : - - | grep -qx tls-cluster:yes || fail "belay does not support Redis Cluster with TLS (tls-cluster yes)"
         printf '%s\n' "$lines" | paste -d : - -
         host=$(printf '%s\n' "$lines" | sed -n '/^cluster-announce-hostname$/ { n; p; }')
         [ -z "$host" ] || timeout 2 getent ahosts "$host" | grep -qwF -- ${here.address} || echo foreign_name:yes
@@ -316,6 +317,7 @@ observe:
           # A replica may take its link for up, long after its acknowledgements have stopped to arrive.
           counts: (if $info.role != "master" or $needed == 0 then null else [$info | to_entries[] | select(.key | test("^slave[0-9]+$")) | .value | capture("ip=(?<ip>[^,]+),port=(?<port>[0-9]+),state=online,.*lag=(?<lag>[0-9]+)")
             | select((.lag | tonumber) <= ($info["min-replicas-max-lag"] // "10" | tonumber | if . == 0 then infinite else . end)) | "\(.ip):\(.port)"] end),
+          keeps_its_master: ($info["cluster-allow-replica-migration"] == "no"),
           # Redis moves a replica to a master that has none.
           movable: ($info.role != "master" and $info["cluster-allow-replica-migration"] != "no" and ($info["cluster-migration-barrier"] // "1" | tonumber) <= ([$nodes[] | select(.master == $self.master and (failed | not))] | length)),
           migrates: ($info.role != "master" and $info["cluster-allow-replica-migration"] != "no"

@@ -2184,3 +2184,53 @@ case_reshard_ends_before_the_emptied_shard_has_its_copy() {
   prints no eval 'redis n4 config get cluster-replica-no-failover | tail -n 1'
   data_is_whole
 }
+
+case_what_a_reshard_costs_on_the_way() {
+  start 0
+  local evicted node
+  redis n1 'setrange b 9000000 x'
+  for node in n1 n2; do redis $node "config set client-output-buffer-limit 'replica 8mb 4mb 60'"; done
+  belay 4 reshard n1 n2 --set slots=10 --yes
+  says 'would drop its replicas'
+  for node in n1 n2; do redis $node "config set client-output-buffer-limit 'replica 256mb 64mb 60'"; done
+  never_migrate n4
+  belay 4 reshard n1 n2 --set slots=5461 --yes
+  says 'n4 would not follow the new master'
+  redis n2 "eval 'for i = 1, 2000 do redis.call(\"set\", KEYS[1] .. i, string.rep(\"x\", 1000)) end' 1 '{c}'"
+  redis n2 config set maxmemory-policy allkeys-lru maxmemory $(($(redis n2 info memory | sed -n 's/^used_memory://p') + 2000000))
+  belay 0,4 plan reshard n1 n2 --set slots=10 --set evict=true
+  evicted=$(redis n2 info stats | grep ^evicted_keys)
+  prints evicted_keys:0 echo "$evicted"
+  redis n2 config set maxmemory 0
+  # The key b is in slot 3300, and stays.
+  for node in n1 n2 n4 n5; do redis $node config set appendonly no save "'3600 1'" && redis $node config rewrite; done
+  on n1 'cp -a /var/lib/redis /srv/old && systemctl stop redis-server && mount -t tmpfs -o size=9m t /var/lib/redis && cp -aT /srv/old /var/lib/redis && systemctl start redis-server'
+  eventually 60 "$program" status
+  belay 4 reshard n1 n2 --set slots=2700 --yes
+  says 'room for the keys that stay'
+}
+
+case_tls_that_only_the_running_server_has() {
+  start 0
+  on n1 'cd /var/lib/redis && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=lab -keyout own.key -out own.crt && chown redis own.*'
+  redis n1 config set tls-cert-file own.crt tls-key-file own.key tls-ca-cert-file own.crt tls-cluster yes
+  belay 4 reshard n1 n2 --set slots=10 --yes
+  belay 4 status
+  says 'does not support Redis Cluster with TLS'
+}
+
+case_replica_that_lost_its_link_early_or_its_list() {
+  start 0
+  hold_back n4
+  sleep 20
+  local node
+  for node in n1 n2; do on $node 'systemctl stop redis-server'; done
+  belay 0 plan recover n3,n4,n5,n6 n1,n2 --set empty_slots=16384
+  says 'n4 lost its link about'
+  never_says 'n5 lost its link'
+  for node in n1 n2; do on $node 'systemctl start redis-server'; done
+  on n6 'systemctl stop redis-server && rm -r /var/lib/redis/* && systemctl start redis-server'
+  eventually 30 eval 'redis n1 cluster nodes | grep noaddr'
+  belay 4,10 diagnose lab
+  says 'run CLUSTER FORGET'
+}
