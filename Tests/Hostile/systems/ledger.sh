@@ -448,7 +448,8 @@ case_recovery_with_an_edited_unit() {
   local unit=/etc/systemd/system/ledger.service
   write_data
   on n1 "tar -C /var/lib/ledger -czf /root/old.tar.gz . && cp $unit /root/unit && sed -i 's,--data /var/lib/ledger,--data /srv/ledger,' $unit"
-  fault n2 stop-host && fault n3 stop-host
+  fault n2 stop-host
+  fault n3 stop-host
   recover_all
   words+=(--set 'lost=n2,n3' --yes)
   belay 4 "${words[@]}"
@@ -477,7 +478,7 @@ case_spare_with_old_data_and_without_the_settings() {
   says 'has old data there: raft.json'
   on n4 'rm /var/lib/ledger/raft.json /etc/systemd/system/ledger.service -f && systemctl daemon-reload'
   local node
-  for node in n1 n2 n3; do on $node 'echo LEDGER__LOG=debug > /etc/ledger.env' && drop_in $node own EnvironmentFile=/etc/ledger.env; done
+  for node in n1 n2 n3; do on $node 'echo LEDGER__LOG=debug > /etc/ledger.env'; drop_in $node own EnvironmentFile=/etc/ledger.env; done
   belay 4 add-node n4 --yes
   says 'The leader reads /etc/ledger.env'
 }

@@ -2203,8 +2203,8 @@ case_what_a_reshard_costs_on_the_way() {
   prints evicted_keys:0 echo "$evicted"
   redis n2 config set maxmemory 0
   # The key b is in slot 3300, and stays.
-  for node in n1 n2 n4 n5; do redis $node config set appendonly no save "'3600 1'" && redis $node config rewrite; done
-  on n1 'cp -a /var/lib/redis /srv/old && systemctl stop redis-server && mount -t tmpfs -o size=9m t /var/lib/redis && cp -aT /srv/old /var/lib/redis && systemctl start redis-server'
+  for node in n1 n2 n4 n5; do redis $node config set appendonly no save "'3600 1'"; redis $node config rewrite; done
+  on n1 'systemctl stop redis-server && cp -a /var/lib/redis /srv/old && rm -rf /srv/old/appendonlydir && mount -t tmpfs -o size=9m t /var/lib/redis && cp -aT /srv/old /var/lib/redis && systemctl start redis-server'
   eventually 60 "$program" status
   belay 4 reshard n1 n2 --set slots=2700 --yes
   says 'room for the keys that stay'
