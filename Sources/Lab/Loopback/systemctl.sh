@@ -73,7 +73,7 @@ case $verb in
   is-enabled) if [ -e "$node/enabled" ]; then echo enabled; else echo disabled; exit 1; fi ;;
   is-active | status) if running; then echo active; else echo inactive; exit 3; fi ;;
   show)
-    [ "$property" != User ] || exit 0
+    case $property in User | ExecStart) exit 0 ;; esac
     echo LoadState=loaded
     echo "EnvironmentFiles=$node/etcd.env (ignore_errors=yes)"
     if running; then echo ActiveState=active; else echo ActiveState=inactive; fi
