@@ -245,6 +245,11 @@ package struct Observer: Sendable {
   private func command(_ template: ShellTemplate, for node: NodeName) throws -> String {
     var scope = Scope(nodes: nodes, inputs: [:], before: nil, now: nil)
     scope.here = node
+    let others = cluster.nodes.filter {
+      $0.state == .member && $0.name != node && !changes.gone.contains($0.name)
+    }
+    let addresses = others.compactMap { nodes[$0.name]?["address"]?.stringValue }
+    scope.additions["others"] = .string(addresses.joined(separator: ","))
     return try preamble(system.beforeRun, values: scope, programs: system.dataPrograms)
       + template.render(programs: system.dataPrograms) { scope.text(at: $0.path) ?? "" }
   }

@@ -98,3 +98,9 @@ without_birth_times() {
   # shellcheck disable=SC2016 # the script has variables
   printf '%s\n' '#!/bin/bash' 'exec /usr/bin/stat "${@//%W/0}"' | on "$1" 'cat > /usr/local/bin/stat && chmod 755 /usr/local/bin/stat'
 }
+
+# program_fails NODE PROGRAM PATTERN: it exits with 2 if its arguments match, and works otherwise.
+program_fails() {
+  printf '%s\n' '#!/bin/sh' "case \"\$*\" in $3) echo '$2 is broken' >&2; exit 2 ;; esac" "exec /usr/bin/$2 \"\$@\"" |
+    on "$1" "cat > /usr/local/bin/$2 && chmod 755 /usr/local/bin/$2"
+}

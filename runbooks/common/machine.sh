@@ -15,7 +15,9 @@ disk_trouble() {            # [UNIT]: reads directories, and prints the trouble 
     # A tool that ran as root leaves such files. The server may need one only for its next write.
     [ "$user" = 0 ] || for part in "$place"/ "$place"/*/; do
       case $part in */lost+found/) continue ;; esac
-      foreign=$(ls -lnq --time-style=+%s -- "$part" 2>/dev/null | grep '^-....-..-' | tr -s ' ' | grep -v "^[^ ]* [0-9]* $user " | head -n 1 | cut -d ' ' -f 7-)
+      listing=$(ls -lnq --time-style=+%s -- "$part" 2>/dev/null) ||    # with 1, a file went away meanwhile
+        case $? in 1) ;; *) [ ! -d "$part" ] || { echo "belay cannot list $part" >&2; exit 1; } ;; esac
+      foreign=$(printf '%s\n' "$listing" | grep '^-....-..-' | tr -s ' ' | grep -v "^[^ ]* [0-9]* $user " | head -n 1 | cut -d ' ' -f 7-)
       [ -z "$foreign" ] || { echo "its server cannot write $part$foreign. Give that file to its user, or move it away"; return; }
     done
     top=$(realpath -- "$place") && disks=$([ -z "$1" ] || findmnt -rno TARGET) || exit    # with a unit, also the disks inside of it

@@ -5,6 +5,6 @@ steps:
   forced:
     diagnose: No member starts as a new cluster
     at: answering
-    run: forces_new
+    run: check_script && forces_new
     expect: . == "false"
     otherwise: '"Its next start would remove all other members. Resume its recovery, or delete ETCD_FORCE_NEW_CLUSTER from its settings"'

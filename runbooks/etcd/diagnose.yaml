@@ -68,7 +68,7 @@ steps:
     diagnose: The next start of each member keeps the others
     needs: []
     at: members
-    run: forces_new
+    run: check_script && forces_new
     out: { forces: '. == "true"' }
     timeout: 10s
 

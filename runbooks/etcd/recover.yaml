@@ -241,7 +241,7 @@ steps:
   own_data:                                 # whatever belay may have missed in its settings
     verify: It runs with the data that belay has kept
     at: ${keep}
-    run: check_runs_from ${keep.data_dir}
+    run: check_runs_from ${keep.data_dir} && check_open_data
 
   # Its database may be ahead of the shortened log. etcd then ignores one request for each missing entry.
   # `alarm list` goes through the log and changes nothing, so it fills that gap.

@@ -135,8 +135,7 @@ before_run: |
       END { for (i = 1; i <= count; i++) if (!(names[i] in known)) { print settings[i]; exit } }') || exit
     [ -z "$unclear" ] || fail "belay cannot tell which files etcd would use: its settings have $unclear. Give that as a full path, without a variable"
   }
-  forces_new() {              # [MANIFEST]: prints true or false
-    check_script
+  forces_new() {              # [MANIFEST]: prints true or false. Only after check_script
     all=$(settings "$@") || return
     # An upgrade or a reboot loads changes of the unit that systemd does not show yet.
     all=$(printf '%s\n' "$all" && contents /etc/systemd/system/etcd.service /etc/systemd/system/etcd.service.d/*.conf && start_script) || return
@@ -423,8 +422,9 @@ before_run: |
       case $${url#*//} in localhost:* | '['*) ;; *[a-zA-Z]*) fail "etcd cannot listen on the name in $url. Set listen_peer_url and listen_client_url in the inventory, with its IP address" ;; esac
     done
     case ${here.client_url} in *//${here.address}:*) ;; *//127.* | *//localhost:* | *'//[::1]'*) fail "it would tell clients a loopback address. Correct client_url in the inventory" ;; esac
-    case ${here.address} in 127.*) ;; *)
-      ! grep -qE "^ *[0-9]+: (0100007F|00000000):$(printf %04X ${here.client_port}) 0+:0000 0A" /proc/net/tcp ||
+    case ${here.address} in 127.*) ;; *)    # members on one machine listen only at their own loopback address
+      sockets=$(cat /proc/net/tcp) || fail "belay cannot read which ports are in use"
+      ! printf '%s\n' "$sockets" | grep -qE "^ *[0-9]+: (0100007F|00000000):$(printf %04X ${here.client_port}) 0+:0000 0A" ||
         fail "another program listens at 127.0.0.1:"${here.client_port}", where a new member listens too. Stop it, or give it another port" ;;
     esac
     check_start

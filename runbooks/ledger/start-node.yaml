@@ -29,7 +29,9 @@ steps:
     at: leader
     run: |
       [ -n ${here.pod} ] || [ ! -d ${here.data_dir} ] || ls -I lost+found -I peers.json -- ${here.data_dir}/ || exit
-      [ -n ${here.pod}${here.container} ] || systemctl show -P EnvironmentFiles ledger | cut -d ' ' -f 1 | while read -r file; do [ ! -s "$file" ] || echo "$file"; done
+      [ -z ${here.pod}${here.container} ] || exit 0
+      files=$(systemctl show -P EnvironmentFiles ledger) || exit
+      printf '%s\n' "$files" | cut -d ' ' -f 1 | while read -r file; do [ ! -s "$file" ] || echo "$file"; done
     out:
       data: 'split("\n") | map(select(test("^/|[.](toml|ya?ml|conf|env|crt|key|pem)$") | not))'
       settings: 'split("\n") | map(select(startswith("/"))) | join(", ")'

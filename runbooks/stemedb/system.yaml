@@ -70,14 +70,16 @@ before_run: |
       echo "$seed $${host:-$${seed%:*}}:$${seed#*:}"
     done
   }
-  cut_seeds() {             # gossip goes on while the port for replication is closed
-    for host in $(seeds | sed -E 's/.* (.*):[0-9]+$/\1/' | tr -d '[]'); do
+  cut_off() {               # ADDRESSES of other members. Gossip goes on while the port for replication is closed
+    probe_as ${here.service}
+    for host in $({ seeds | sed -E 's/.* (.*):[0-9]+$/\1/' && echo "$1" | tr , '\n'; } | tr -d '[]' | sort -u); do
       { ! connects "$host" ${here.rpc_port} 2 && dropped=$${why:-yes} &&    # a removed member refuses both ports, or is off
         { connects "$host" ${here.gateway_port} 1 || { [ "$dropped" = yes ] && ping -c 1 -W 1 -- "$host" >/dev/null 2>&1; }; } &&
         ! connects "$host" ${here.rpc_port} 1 && echo "it cannot replicate to $host:"${here.rpc_port}; } 2>&1 &
     done | sort
   }
   check_replication() {     # NAME HOST PORT
+    probe_as ${here.service}
     connects "$2" "$3" || fail "it cannot replicate with $1 ($2:$3), so writes may exist on one member only. Check the firewall"
   }
   copy_to() { post -f -d "{\"target_nodes\": [\"$1\"], \"force\": true}" ${here.sync_url}; }    # ID
@@ -136,7 +138,7 @@ observe:
         for note in /var/lib/belay/leaving-*; do [ ! -e "$note" ] || echo "leaving=$${note#*/leaving-}"; done
         # With a wrong config_file, a member of a cluster would seem to have no cluster settings.
         ! grep -qsE "^ *[0-9]+: [0-9A-F]+:$(printf %04X ${here.gossip_port}) " /proc/net/udp /proc/net/udp6 || echo enabled=true
-    trouble: { run: 'problem=$(data_dirs | disk_trouble ${here.service} && cut_seeds) && echo "$${problem:-ok}" | head -n 1' }
+    trouble: { run: 'problem=$(data_dirs | disk_trouble ${here.service} && cut_off ${others}) && echo "$${problem:-ok}" | head -n 1' }
   # A node without cluster settings has no gateway and no members metric: it counts as a one-node cluster. A value that a
   # member did not report is null, and guards treat null as a failure.
   view: |

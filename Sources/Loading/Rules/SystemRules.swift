@@ -43,7 +43,8 @@ struct SystemRules {
 
     let commands = expressions(["here", "node"], nodes: ["here", "node"])
     for part in system.beforeRunParts { commands.checkCommand(part) }
-    for question in system.observe.questions { commands.checkCommand(question.run) }
+    let questions = expressions(["here", "node", "others"], nodes: ["here", "node"])
+    for question in system.observe.questions { questions.checkCommand(question.run) }
     expressions(["member"], nodes: []).checkQuery(system.observe.compare)
     expressions(["node"], nodes: ["node"]).checkQuery(system.observe.view)
     expressions(["member", "node"], nodes: ["node"]).checkQuery(system.observe.identify)

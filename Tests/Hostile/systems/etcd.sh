@@ -2802,3 +2802,17 @@ case_variables_in_the_command_of_the_unit() {
   belay 4 restart-node n3 --yes
   says 'cannot write /var/log/etcd.log'
 }
+
+case_ports_and_open_files_that_cannot_be_read() {
+  start 1
+  program_fails n4 cat /proc/net/tcp
+  belay 4 add-node n4 --yes
+  says 'cannot read which ports are in use'
+  fault n2 stop-host
+  fault n3 stop-host
+  eventually 30 eval '! takes_writes'
+  program_fails n1 find '/proc/*snap/db*'
+  recover_all
+  belay 4,6,7 "${words[@]}" --yes
+  says 'finds no etcd process'
+}

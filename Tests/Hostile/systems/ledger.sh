@@ -482,3 +482,14 @@ case_spare_with_old_data_and_without_the_settings() {
   belay 4 add-node n4 --yes
   says 'The leader reads /etc/ledger.env'
 }
+
+case_files_of_the_members_that_cannot_be_read() {
+  start 1
+  local node
+  for node in n1 n2 n3; do program_fails $node systemctl "*-P?EnvironmentFiles*"; done
+  belay 4 add-node n4 --yes
+  says 'systemctl is broken'
+  program_fails n1 ls '-lnq*'
+  belay 4,10 status
+  says 'belay cannot list /var/lib/ledger'
+}

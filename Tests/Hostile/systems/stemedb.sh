@@ -743,3 +743,14 @@ case_other_copy_of_a_share_is_still_filled() {
   belay 4 backup n1 --yes
   says sole_copy
 }
+
+case_firewall_before_a_member_that_is_no_seed() {
+  start 1
+  belay 0 replace-node n3 --with n4 --yes
+  inventory_says n3 spare
+  inventory_says n4 member
+  on n1 "! grep -F $(address n4) /etc/stemedb/cluster.toml || sed -i 's/$(address n4)/$(address n2)/' /etc/stemedb/cluster.toml"
+  on n4 "iptables -I INPUT -p tcp --dport 18182 -s $(address n1) -j DROP"
+  belay 4 status
+  says "cannot replicate to $(address n4):18182"
+}
