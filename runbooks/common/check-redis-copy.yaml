@@ -12,7 +12,7 @@ steps:
       case $(redis info replication 2>&1) in *master_link_status:up*) exit 0 ;; esac
       sharded=$(setting ${node.config_file} cluster-enabled) || exit
       [ "$sharded" = yes ] || { echo all; exit; }
-      directory=$(setting ${node.config_file} dir) && list=$(setting ${node.config_file} cluster-config-file) && cd "$${directory:-.}" || exit
+      directory=$(data_directory) && list=$(setting ${node.config_file} cluster-config-file) && cd "$directory" || exit
       awk '$3 ~ /myself/ { shard = $4 == "-" ? $1 : $4 } $9 ~ /^[0-9]/ { first[$1] = $9 + 0 } END { print first[shard] }' "$${list:-nodes.conf}"
     out: { slot: . }                        # empty if it follows a master, or has no slots
 
@@ -48,7 +48,7 @@ steps:
         [ -z "$(field 'db[0-9]*' "$own")" ] || fail "it has data that $master may lack, and a restart would replace it. Save it with redis-cli --rdb, then override this guard"
         exit 0
       fi
-      directory=$(setting ${node.config_file} dir) && file=$(setting ${node.config_file} dbfilename) && cd "$${directory:-.}" || exit
+      directory=$(data_directory) && file=$(setting ${node.config_file} dbfilename) && cd "$directory" || exit
       remedy="A start would replace that data. Move its snapshot and append-only files out of $PWD first, and keep them"
       saved_at=0 related=
       ended=$(TZ=UTC systemctl show -P ActiveExitTimestamp ${node.service}) && ended=$${ended#n/a} && ended=$(date -d "$${ended:-@0}" +%s) || exit
@@ -61,7 +61,14 @@ steps:
           { [ -n "$(setting ${node.config_file} replicaof)" ] || grep -qs myself,slave "$(setting ${node.config_file} cluster-config-file | grep . || echo nodes.conf)"; }
       }
       # It has followed this master until its stop, unless a snapshot from that moment says otherwise.
-      [ ${served} = false ] || [ "$began" -ge $((ended - 3)) ] || related=yes
+      followed=$(setting ${node.config_file} '[a-z]+of') && list=$(setting ${node.config_file} cluster-config-file) || exit
+      [ ! -e "$${list:=nodes.conf}" ] || [ -n "$followed" ] ||
+        followed=$(awk '$3 ~ /myself/ { id = $4 } { sub(/@.*/, "", $2); sub(/:[0-9]+$/, " &", $2); sub(/ :/, " ", $2); places[$1] = $2 } END { print places[id] }' "$list") || exit
+      is_same_master() {
+        case $followed in *' '[0-9]*) ;; *) return 0 ;; esac
+        [ "$${followed##* }" = "$${master##*:}" ] && { [ "$${followed%% *}" = "$${master%:*}" ] || getent ahosts "$${followed%% *}" | grep -qwF -- "$${master%:*}"; }
+      }
+      [ ${served} = false ] || [ "$began" -ge $((ended - 3)) ] || ! is_same_master || related=yes
       [ -z "$related" ] || [ -n "$(find -L "$${file:-dump.rdb}" -newermt "@$((ended - 3))" 2>/dev/null)" ] || exit 0
       if [ -e "$${file:=dump.rdb}" ]; then
         owner=$(systemctl show -P User ${node.service}) && saved=$(runuser -u "$${owner:-root}" -- ${node.product}-check-rdb "$file") || fail "belay could not read $file. $remedy"

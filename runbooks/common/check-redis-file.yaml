@@ -21,7 +21,7 @@ steps:
 
       check_log
       lines() { found=$(values ${node.config_file} "$1") && printf '%s\n' "$found" | sed "/^\$/d; s/^/$1 /"; }
-      file=$(setting ${node.config_file} aclfile) && directory=$(setting ${node.config_file} dir) && cd "$${directory:-.}" || exit
+      file=$(setting ${node.config_file} aclfile) && directory=$(data_directory) && cd "$directory" || exit
       # The unit may forbid more than the owners of the files do.
       process=$(systemctl show -P MainPID ${node.service}) && open=$(systemctl show -P ReadWritePaths ${node.service}) || exit
       [ "$process" = 0 ] || for key in logfile unixsocket dir; do

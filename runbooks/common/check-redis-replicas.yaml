@@ -18,6 +18,22 @@ steps:
     within: 15s
     every: 1s
 
+  keys:                                     # with replica-read-only no, a client can empty a replica whose offset is right
+    diagnose: Count the keys of the replicas
+    when: |
+      [$before.members[] | select(.healthy and .role == "slave" and .barred == null)] | group_by(.shard)
+      | any(length > 1 and any(.name == $inputs.node.name)) and ($cluster.members | any(.name == $inputs.node.name and .healthy))
+    at: healthy
+    run: info=$(redis info keyspace) && count_keys "$info"
+    out: { count: tonumber, shard: $here.member.shard, may_lead: '$here.member | .role == "slave" and .barred == null' }
+
+  same_keys:
+    diagnose: Another replica that may lead has about as many keys as ${node}
+    expect: |
+      [$steps.keys.nodes[]?] | group_by(.shard) | all(map(select(.node == $inputs.node.name or (.may_lead | not)).count) as $known
+        | all(.node != $inputs.node.name) or any(.node != $inputs.node.name and .may_lead and .count >= ($known | min) * 0.9 - 100))
+    otherwise: '"Each other replica that may lead lacks keys, perhaps because of replica-read-only no. Remove such a replica first, and add it again"'
+
   saves:
     diagnose: ${node} is not the last server of its shard that saves the data
     when: $inputs.served

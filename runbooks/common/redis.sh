@@ -15,6 +15,13 @@ setting() {                 # FILE KEY: the last value, without quotes
         printf "%s%c", substr(rest, 1, RSTART - 1), RLENGTH == 4 ? digit(2) * 16 + digit(3) : substr(rest, RSTART + 1, 1)
       print rest }'
 }
+data_directory() {          # after the next start. A relative `dir` begins where its unit does
+  directory=$(setting ${here.config_file} dir) || exit
+  case $directory in /*) printf '%s\n' "$directory"; return ;; esac
+  home=$(systemctl show -P WorkingDirectory ${here.service}) && home=$${home#[!/~]} || exit
+  [ "$home" != '~' ] || { owner=$(systemctl show -P User ${here.service}) && home=$(getent passwd "$${owner:-root}") && home=$(echo "$home" | cut -d : -f 6); } || exit
+  realpath -ms -- "$home/$directory"
+}
 password() {
   if [ -n "$${kept_password+yes}" ]; then printf '%s\n' "$kept_password"
   elif [ -n ${here.password_file} ]; then owner=$(systemctl show -P User ${here.service} 2>/dev/null); read_secret "$${owner:-redis}" ${here.password_file}
@@ -134,6 +141,10 @@ unsaved() (                 # INFO: the users and settings that a restart would 
     case $now,$(setting ${here.config_file} protected-mode) in *no, | *no,yes) echo protected-mode ;; esac
   esac
   unsaved_role "$1" || exit
+  now=$(redis config get 'tls-[pr][oe][rp]*') || exit    # tls-port and tls-replication
+  printf '%s\n' "$now" | while read -r key && read -r value; do
+    case $value in 0 | no) ;; *) [ "$value" = "$(setting ${here.config_file} "$key")" ] || echo "$key" ;; esac
+  done
   now=$(redis config get min-replicas-to-write) || exit
   now=$(echo "$now" | sed 1d) next=$(setting ${here.config_file} 'min-[a-z]+-to-write')
   [ "$${now:-0}" = "$${next:-0}" ] || echo min-replicas-to-write
@@ -158,7 +169,7 @@ free_bytes() {              # DIRECTORY. Redis writes each file under a new name
   if [ "$3" = 0 ] || [ "$4" -gt 4 ]; then echo $(($1 * $2)); else echo 0; fi
 }
 has_room() {                # [COPIES]: prints whether its disk would take that many files with all its data
-  directory=$(setting ${here.config_file} dir) && info=$(redis info memory) || exit
+  directory=$(data_directory) && info=$(redis info memory) || exit
   [ -d "$directory" ] || directory=${here.data_dir}
   free=$(free_bytes "$directory") || exit
   used=$(number used_memory "$info") || exit

@@ -12,7 +12,7 @@ steps:
     run: |
       enabled=$(setting ${node.config_file} cluster-enabled) && list=$(setting ${node.config_file} cluster-config-file) || exit
       [ "$enabled" = yes ] || fail "it would start outside the cluster. Write cluster-enabled yes into" ${node.config_file}
-      directory=$(setting ${node.config_file} dir) && cd "$${directory:-.}" || exit
+      directory=$(data_directory) && cd "$directory" || exit
       grep -qs myself "$${list:-nodes.conf}" || fail "it would start outside the cluster: $PWD has no $${list:-nodes.conf}. Mount its disk, or correct dir in" ${node.config_file}
       # A master that starts from old files makes its replicas copy them.
       id=$(awk '$3 ~ /myself,master/ && NF > 8 { print $1 }' "$${list:-nodes.conf}")
@@ -39,7 +39,7 @@ steps:
     at: ${node}
     run: |
       takes_over_unlinked || exit 0
-      directory=$(setting ${node.config_file} dir) && list=$(setting ${node.config_file} cluster-config-file) && cd "$${directory:-.}" || exit
+      directory=$(data_directory) && list=$(setting ${node.config_file} cluster-config-file) && cd "$directory" || exit
       master=$(awk '$3 ~ /myself/ { id = $4 } { sub(/@.*/, "", $2); places[$1] = $2 } END { print places[id] }' "$${list:-nodes.conf}") || exit
       [ -n "$master" ] && ! said=$(at "$master" role 2>&1) || exit 0
       echo "$master"
@@ -53,9 +53,9 @@ steps:
     at: ${node}
     run: |
       info=$(redis info persistence) && saves=$(redis config get save) && shutdown=$(redis config get shutdown-on-sigterm) || exit
-      directory=$(setting ${node.config_file} dir) && snapshot=$(setting ${node.config_file} dbfilename) || exit
+      directory=$(data_directory) && snapshot=$(setting ${node.config_file} dbfilename) || exit
       [ "$(field aof_enabled "$info"),$(setting ${node.config_file} appendonly)" != 0,yes ] || fail "it would start with the keys of an old append-only file. Run CONFIG REWRITE there first"
-      [ "$(field aof_enabled "$info")" = 0 ] && [ -e "$${directory:-.}/$${snapshot:-dump.rdb}" ] && [ "$(field rdb_changes_since_last_save "$info")" != 0 ] || exit 0
+      [ "$(field aof_enabled "$info")" = 0 ] && [ -e "$directory/$${snapshot:-dump.rdb}" ] && [ "$(field rdb_changes_since_last_save "$info")" != 0 ] || exit 0
       case $shutdown,$saves in *nosave* | *[!0-9]) fail "it saves nothing when it stops, so it would start with the keys of an old snapshot. Run SAVE there first" ;; esac
 
   login: { use: common/check-redis-login, with: { node: "${node}" } }

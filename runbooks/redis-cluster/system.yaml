@@ -45,8 +45,8 @@ before_run: |
     esac
   }
   check_data_dir() {
-    directory=$(redis config get dir 2>&1) && directory=$(echo "$directory" | sed 1d) || directory=$(setting ${here.config_file} dir) || exit
-    [ "$(realpath -m -- "$${directory:-.}")" = "$(realpath -m -- ${here.data_dir})" ] || fail "Redis keeps its data in '$directory'. Set data_dir in the inventory"
+    directory=$(redis config get dir 2>&1) && directory=$(echo "$directory" | sed 1d) || directory=$(data_directory) || exit
+    [ "$(realpath -m -- "$directory")" = "$(realpath -m -- ${here.data_dir})" ] || fail "Redis keeps its data in '$directory'. Set data_dir in the inventory"
   }
   can_save_list() (           # a server writes its list of nodes after each change, and exits if that fails
     process=$(systemctl show -P MainPID ${here.service}) && file=$(setting ${here.config_file} cluster-config-file) || exit

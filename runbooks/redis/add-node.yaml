@@ -13,6 +13,8 @@ steps:
     out:
       sentinel: '$before.members | max_by(.watches | length).watcher // ""'
       masters: '[$before.members | max_by(.watches | length).watches[]?.name]'
+      server_known: '$inputs.node as $own | any($before.members[].watches[]? | select(.name == $own.master).servers[]; . == "\($own.address):\($own.port)")'
+      sentinel_known: '$inputs.node as $own | any($before.members[].watches[]? | select(.name == $own.master) | .sentinels[], .lost_sentinels[]; . == $own.address)'
 
   vacant:
     diagnose: Redis is installed and configured there, and is not running
@@ -23,10 +25,27 @@ steps:
       for file in ${node.config_file} ${node.sentinel_file}; do [ -r "$file" ] || fail "$file is missing: write it as on the members"; done
       case $(systemctl show -P ActiveState ${node.service}) in inactive | failed) ;; *) fail "Redis is already running" ;; esac
       ! connects ${node.address} ${node.port} 1 || fail "a server runs on its port, outside the unit" ${node.service}
-      directory=$(setting ${node.config_file} dir)
-      [ "$(realpath -m -- "$${directory:-.}")" = "$(realpath -m -- ${node.data_dir})" ] || fail "Redis keeps its data in '$directory'. Set data_dir in the inventory"
-      systemctl show -P ActiveState ${node.sentinel_service}
-    out: { has_sentinel: '. == "active"' }    # it watches another cluster on this node
+      directory=$(data_directory) || exit
+      [ "$(realpath -m -- "$directory")" = "$(realpath -m -- ${node.data_dir})" ] || fail "Redis keeps its data in '$directory'. Set data_dir in the inventory"
+      check_sentinel_file
+      systemctl show -p ActiveState -p UnitFileState ${node.sentinel_service}
+    parse: keys
+    out:
+      has_sentinel: .ActiveState == "active"  # it watches another cluster on this node
+      at_boot: .UnitFileState == "enabled"
+
+  sentinel_unit:
+    use: common/check-options
+    with: { node: "${node}", unit: "${node.sentinel_service}", programs: "redis-sentinel,valkey-sentinel,redis-server,valkey-server", harmless: --sentinel --supervised --daemonize --pidfile --logfile --loglevel }
+
+  old_master:                               # a rollback makes the sentinels forget its new sentinel, and its server with it
+    diagnose: After a rollback, it would not start as a second master
+    needs: [whole, vacant]
+    when: $steps.whole.server_known and ($steps.whole.sentinel_known | not)
+    at: ${node}
+    run: |
+      master=$(follows) && boot=$(systemctl show -P UnitFileState ${node.service}) || exit
+      [ -n "$master" ] || [ "$boot" != enabled ] || fail "after a rollback, no sentinel would make it a replica. First run there: systemctl disable" ${node.service}
 
   commands: { use: common/check-redis-commands, with: { nodes: "${node}" } }
 
@@ -129,7 +148,7 @@ steps:
 
   aside:                                    # otherwise it serves its old data until the copy is complete
     act: Set its snapshot aside
-    needs: [login, unwatched, undo, room, files]
+    needs: [sentinel_unit, old_master, login, unwatched, undo, room, files]
     at: ${node}
     move-aside: { path: "${node.data_dir}/${steps.files.dump}", missing: ok }
 
@@ -184,6 +203,7 @@ steps:
 
   known:                                    # a stopped sentinel would still count in every vote
     act: Do nothing now; in a rollback, make the sentinels forget it
+    when: $steps.whole.server_known and $steps.whole.sentinel_known | not    # they must make an old master a replica when it returns
     at: leader
     run: 'true'
     idempotent: true
@@ -198,6 +218,7 @@ steps:
 
   known_too:                                # only in its file can a sentinel forget one node, and keep a dead one
     act: Do nothing now; in a rollback while a server is down, restart each sentinel without the new node
+    when: $steps.whole.server_known and $steps.whole.sentinel_known | not
     at: healthy
     serial: 1
     run: 'true'
@@ -237,7 +258,8 @@ steps:
       run: |
         ! is_running || { info=$(redis info) && check_keeps_keys "$info"; } || exit    # guards judge only the servers that the master lists
         systemctl disable --now ${node.service} || exit
-        [ ${steps.vacant.has_sentinel} = true ] || systemctl disable --now ${node.sentinel_service}
+        [ ${steps.vacant.has_sentinel} = false ] || exit 0
+        if [ ${steps.vacant.at_boot} = true ]; then systemctl stop ${node.sentinel_service}; else systemctl disable --now ${node.sentinel_service}; fi
 
   users:
     verify: It has every ACL user of the master

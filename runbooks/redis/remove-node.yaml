@@ -97,7 +97,13 @@ steps:
     at: ${node}
     unreachable: later                      # a machine that is off would join again when it is switched on
     effect: { remove: "${node}" }
-    service: { name: "${node.service}", state: stopped, enabled: false }
+    run: |
+      state=$(systemctl show -P LoadState ${node.service}) || exit
+      if [ "$state" = not-found ]; then echo "not needed: it has no such unit"; else systemctl disable --now ${node.service}; fi
+    timeout: 5m
+    idempotent: true
+    rollback: none
+    because: after a start, Sentinel could elect it with its old data. It has to join again with `belay add-node`
 
   sentinels:                                # the guards have counted them before the stop, which may be long ago in a resumed run
     verify: The other sentinels still run

@@ -7,7 +7,8 @@ inputs:
 
 steps:
   lead:
-    use: redis/move-leader
+    use: redis/move-leader                  # a master that lacks replicas for its writes counts as none
+    when: $before.leader != null or ($before.members | any(.name == $inputs.node.name and .role == "master"))
     with: { node: "${node}" }
 
   restart:

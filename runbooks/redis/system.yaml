@@ -302,6 +302,19 @@ before_run: |
   running() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $3 !~ /s_down|disconnected/ { print $2 }'; }
   # Port 0 is no server, but a backup with redis-cli --rdb.
   dead() { printf '%s\n' "$1" | awk -v gone="$2" '$1 != gone && $2 !~ /:0$/ && $3 ~ /s_down|disconnected/ { print $2 }'; }
+  try_login() (               # ID and ADDRESS of a sentinel, and a REPLICA. It does not tell its password, so it must open a link again
+    name=sentinel-$(printf %.8s "$1") links=$(at "$3" client list) || exit
+    case $links in *" name=$name-cmd "*) ;; *) exit 0 ;; esac    # it has no link, or may not name it
+    listens() { printf '%s\n' "$links" | sed -n "s/^id=\([0-9]*\) .* name=$name-pubsub .* sub=[1-9].*/\1/p" | tail -n 1; }
+    old=$(listens)
+    [ -z "$old" ] || at "$3" client kill id "$old" >/dev/null || exit
+    for _ in $(seq 40); do
+      sleep 0.2
+      links=$(at "$3" client list type pubsub) || exit
+      case $(listens) in '' | "$old") ;; *) exit 0 ;; esac
+    done
+    fail "the sentinel at $2 cannot log in again, and has lost $3 in this test. It may run with an older password than its file has. Run SENTINEL SET" ${here.master} "auth-pass PASSWORD on each sentinel now"
+  )
   # RESET forgets all others; the sentinel then finds those that run. An old master that it has forgotten returns as a second one.
   forget() (                  # ADDRESS, or "" for all that are down. Then those that must not be forgotten: "ADDRESS:PORT,…", "but,ADDRESS,…" or "all"
     sentinel_login
@@ -335,6 +348,8 @@ before_run: |
             *" ,all," | ${here.master}" ,but,"* | ${here.master}" "*",$other,"*) fail "$other is down, and the sentinels would forget it too. Start it first" ;;
           esac
         done
+        replica=$(running "$replicas" "$1" | grep -v ':0$' | head -n 1)
+        [ "$name" != ${here.master} ] || [ -z "$replica" ] || { id=$(sentinel myid) && try_login "$id" "$watcher" "$replica"; } || exit
         sentinel reset "$name" >/dev/null || exit
         result="forgotten" tries=0
         # It cannot fail over until it has found them, so the next sentinel waits.
@@ -377,13 +392,21 @@ before_run: |
     process=$(systemctl show -P MainPID "$1") && owner=$(stat -c %U "/proc/$process") && file=$(realpath -- "$2") || exit
     may_write "$process" "$owner" "$file" && may_write "$process" "$owner" "$${file%/*}"
   }
+  check_sentinel_file() {
+    command=$(systemctl show -P ExecStart ${here.sentinel_service}) || exit
+    for used in $(printf '%s\n' "$command" | grep -oE '(server|sentinel) /[^ ]+' | cut -d ' ' -f 2); do
+      [ "$used" -ef ${here.sentinel_file} ] || fail "its unit starts the sentinel with $used, but sentinel_file in the inventory is" ${here.sentinel_file}
+    done
+  }
   can_save_sentinel() (
     has_sentinel || exit 0
+    check_sentinel_file
     may_replace ${here.sentinel_service} ${here.sentinel_file} ||
       fail "its sentinel cannot save $file, and would forget this change at its next start. Give the file and its directory to $owner"
   )
   can_restart_sentinel() (
     has_sentinel || exit 0
+    check_sentinel_file
     sentinel_login
     owner=$(systemctl show -P User ${here.sentinel_service}) && scripts=$(values ${here.sentinel_file} 'sentinel\s+\S+-script\s+\S+') || exit
     runuser -u "$${owner:-root}" -- test -w ${here.sentinel_file} || fail "its sentinel would not start again. Give" ${here.sentinel_file} "to the user $owner"

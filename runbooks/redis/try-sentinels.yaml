@@ -18,23 +18,10 @@ steps:
     run: |
       has_sentinel || exit 0
       replica=${steps.replica.place} own=${steps.replica.own} id=$(sentinel myid) || exit
-      try() {                               # ID ADDRESS
-        name=sentinel-$(printf %.8s "$1") links=$(at "$replica" client list) || exit
-        case $links in *" name=$name-cmd "*) ;; *) return 0 ;; esac    # it has no link, or may not name it
-        listens() { printf '%s\n' "$links" | sed -n "s/^id=\([0-9]*\) .* name=$name-pubsub .* sub=[1-9].*/\1/p" | tail -n 1; }
-        old=$(listens)
-        [ -z "$old" ] || at "$replica" client kill id "$old" >/dev/null || exit
-        for _ in $(seq 40); do
-          sleep 0.2
-          links=$(at "$replica" client list type pubsub) || exit
-          case $(listens) in '' | "$old") ;; *) return 0 ;; esac
-        done
-        fail "the sentinel at $2 cannot log in again, and has lost $replica in this test. It may run with an older password than its file has. Run SENTINEL SET" ${here.master} "auth-pass PASSWORD on each sentinel now"
-      }
-      try "$id" ${here.address}
+      try_login "$id" ${here.address} "$replica"
       [ "$${own%%,*}" = ${here.address} ] || exit 0    # the first member also tries the sentinels on other machines
       peers=$(table 'ip runid flags' sentinels ${here.master}) || exit
       echo "$peers" | while read -r address id flags; do
-        case ,$own,$flags in *",$address,"* | *s_down*) ;; *) [ -z "$id" ] || try "$id" "$address" </dev/null ;; esac
+        case ,$own,$flags in *",$address,"* | *s_down*) ;; *) [ -z "$id" ] || try_login "$id" "$address" "$replica" </dev/null ;; esac
       done
     within: 1s

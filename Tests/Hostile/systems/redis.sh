@@ -2415,3 +2415,103 @@ case_next_master_cannot_write_its_configuration() {
   belay 4 status
   says 'maxmemory'
 }
+
+empty_the_master() { on n1 'systemctl stop redis-server && rm -rf /var/lib/redis/dump.rdb /var/lib/redis/appendonlydir && systemctl start redis-server'; }
+
+case_relative_directory_and_a_port_for_tls() {
+  start 0
+  local node
+  for node in n1 n2 n3; do sentinel $node set orders down-after-milliseconds 60000; done
+  on n2 'cd /var/lib/redis && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=n2 -keyout tls.key -out tls.crt && chown redis tls.*'
+  redis n2 config set tls-cert-file /var/lib/redis/tls.crt tls-key-file /var/lib/redis/tls.key tls-auth-clients no tls-port 6380
+  belay 4 restart-node n2 --yes
+  says tls-port
+  write_data
+  on n3 "systemctl stop redis-server && sed -i 's,^dir .*,dir ./,' /etc/redis/redis.conf"
+  drop_in n3 home WorkingDirectory=/var/lib/redis
+  empty_the_master
+  belay 4 restart-node n3 --yes
+  says 'out of /var/lib/redis first'
+  on n3 'redis-check-rdb /var/lib/redis/dump.rdb' | grep ' 1 keys read'
+}
+
+case_failed_removal_of_a_stale_replica() {
+  start 0
+  hold_back n3
+  redis n3 config rewrite
+  write_data
+  belay 7 remove-node n3 --yes --rehearse-failure sentinel:before
+  on n3 '! systemctl is-active redis-server'
+  belay 0 resume last
+  is_whole 2
+}
+
+case_late_rollback_after_an_empty_master_was_replaced() {
+  start 0
+  local node
+  for node in n1 n2 n3; do
+    redis $node config set save "''" appendonly yes && redis $node config rewrite
+    sentinel $node set orders down-after-milliseconds 60000
+  done
+  write_data
+  belay 0 remove-node n2 --yes
+  on n2 'rm -f /var/lib/redis/dump.rdb'
+  empty_the_master
+  eventually 30 prints 0 redis n3 dbsize
+  eventually 60 sentinel n3 failover orders
+  eventually 60 eval "redis n1 info replication | grep -x master_link_status:up"
+  belay 4,6 rollback last --yes --confirm 'roll back across forget'
+  says 'nothing shows that'
+  on n2 'grep -rq orders /var/lib/redis/appendonlydir'
+}
+
+case_failed_join_of_a_dead_master() {
+  start 0
+  on n1 'systemctl stop redis-server redis-sentinel'
+  eventually 60 takes_writes
+  eventually 60 prints 2 member_count
+  local node
+  for node in n2 n3; do redis $node acl setuser app on "'>pw'" && redis $node config rewrite; done
+  belay 5 add-node n1 --yes
+  prints enabled on n1 'systemctl is-enabled redis-sentinel'
+  on n1 'systemctl start redis-server'
+  eventually 90 prints slave role n1
+}
+
+case_only_other_replica_was_emptied() {
+  start 1
+  redis n1 'eval "for i = 1, 1000 do redis.call(\"set\", i, i) end" 0'
+  eventually 10 prints 1000 redis n3 dbsize
+  redis n3 config set replica-read-only no && redis n3 flushall
+  belay 4 remove-node n2 --yes
+  says 'lacks keys'
+  belay 0 plan remove-node n3
+  on n4 'cp -p /etc/redis/sentinel.conf /var/lib/redis/'
+  service=redis-sentinel drop_in n4 own ExecStart= 'ExecStart=/usr/bin/redis-sentinel /var/lib/redis/sentinel.conf --supervised systemd --daemonize no'
+  belay 4 add-node n4 --yes
+  says 'starts the sentinel with /var/lib/redis/sentinel.conf'
+}
+
+case_late_rollback_beside_an_old_password_of_the_sentinels() {
+  start 1
+  belay 0 add-node n4 --yes
+  local node
+  for node in n1 n2 n3 n4; do
+    redis $node config set masterauth new && redis $node acl setuser default resetpass "'>new'"
+    on $node "sed -i -E 's/^(requirepass|masterauth) .*/\1 new/; /^user default/d' /etc/redis/redis.conf && sed -i 's/^sentinel auth-pass .*/sentinel auth-pass orders new/' /etc/redis/sentinel.conf"
+  done
+  belay 4,6 rollback last --yes
+  says 'cannot log in again'
+  for node in n1 n2 n3; do prints master watched $node orders flags; done
+}
+
+case_master_that_lacks_replicas_for_its_writes() {
+  start 0
+  local node
+  for node in n1 n2 n3; do redis $node config set min-replicas-to-write 1 && redis $node config rewrite; done
+  write_data
+  for node in n2 n3; do on $node 'systemctl stop redis-server'; done
+  eventually 30 eval '! takes_writes'
+  belay 0 restart-node n2 --yes
+  is_whole 2
+}
