@@ -36,7 +36,19 @@ steps:
     out: { seconds: 'split("\n") | [.[] | select(contains("timer:(keepalive") | not) | scan(" lastack:([0-9]+)")[0] | tonumber / 1000 | floor] | max' }
     timeout: 10s
 
+  digests:
+    diagnose: Check whether the servers compare their data
+    needs: []
+    at: members
+    run: if lacks_digests; then echo no; else echo yes; fi
+    out: { are_on: . == "yes" }
+    timeout: 10s
+
 findings:
+  no_digests:
+    when: '[$steps.digests.nodes[] | select(.ok and (.are_on | not))]'
+    means: ${it.node} would not notice that it has other data than the leader, and belay can compare only the number of znodes. Switch digest.enabled on
+    evidence: '"digest.enabled is not true"'
   idle_links:
     when: '[$steps.links.nodes[] | select(.ok and .seconds >= $inputs.idle_limit)]'
     means: a firewall may have forgotten a connection of ${it.node}, and the next election would then stall. Set tcpKeepAlive=true on all members

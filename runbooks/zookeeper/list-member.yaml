@@ -18,6 +18,18 @@ steps:
       "\($here.name) has stopped serving, and cannot start again before it is a member. If belay does not roll it back, stop it, move its directories version-2 away, and use belay add-node"
     within: 30s
 
+  own_line:                                 # once the join has begun, the members may need its vote. So it must survive a crash
+    act: Add its own line to the list that it has saved, so that it could start again
+    at: ${node}
+    # belay: allow text-may-run because the value is true or false
+    run: |
+      list=$(setting dynamicConfigFile) && lines=$(beside "$list" cat -- "$list") || exit
+      ! printf '%s\n' "$lines" | grep -q '^server[.]'${node.server_id}= || { echo "not needed: the list has it"; exit; }
+      clients=; [ ${steps.form.has_port} = false ] || clients=';'${node.listen}':'${node.port}
+      printf '%s\n' "$lines" 'server.'${node.server_id}'='${node.address}':'${node.peer_port}':'${node.election_port}':observer'"$clients" | save "$list"
+    idempotent: true
+    rollback: 'true'                        # the undo of its start gives it the old files
+
   # belay: allow even-voters because the runbook that uses this one decides the number
   join:
     act: Give it a vote

@@ -6,7 +6,7 @@ lost: lost                                  # they cannot take part in the lock
 inputs:
   keep: { type: node, help: the member with the newest data }
   lost: { type: nodes, help: "all other members, dead or alive: z2,z3" }
-  without_log: { type: bool, default: false, help: whether to start from a snapshot although no transaction log is there }
+  without_log: { type: bool, default: false, help: whether to go on although a member has snapshots and no transaction log }
 
 steps:
   lost_nodes:
@@ -78,8 +78,9 @@ steps:
         [ "$open" -ef "$logs/$${file##*/}" ] || cmp -s "$open" "$logs/$${file##*/}" ||
           fail "it writes $file, which its next start would not find in $logs. Keep it running. Correct dataLogDir, or copy $open to that name"
       done
-      [ ${without_log} = true ] || [ ${here.name} != ${keep.name} ] || ! ls "$snapshots" 2>/dev/null | grep -q '^snapshot[.]' || ls "$logs" | grep -q '^log[.]' ||
-        fail "$logs has no transaction log, so all changes since its last snapshot would be lost. Correct dataLogDir, or add --set without_log=true"
+      [ ${here.name} = ${keep.name} ] || grep -qs '[1-9]' "$snapshots/currentEpoch" || exit 0    # it has never had a leader
+      [ ${without_log} = true ] || ! ls "$snapshots" 2>/dev/null | grep -q '^snapshot[.]' || ls "$logs" 2>/dev/null | grep -q '^log[.]' ||
+        fail "$logs has no transaction log, so all changes since its last snapshot would be lost. Mount its disk, correct dataLogDir, or add --set without_log=true"
 
   others:
     diagnose: Read the position of each member's data
@@ -90,9 +91,9 @@ steps:
       [ "$(cat ${here.data_dir}/myid 2>/dev/null)" = ${here.server_id} ] || [ ! -e "$snapshots" ] || fail ${here.data_dir}/myid "does not hold" ${here.server_id}
       [ -e "$snapshots/currentEpoch" ] || [ -e "$logs" ] || { echo "none 0"; exit; }
       epoch=$(grep -xE '[0-9]+' "$snapshots/currentEpoch") || fail "belay cannot read $snapshots/currentEpoch. To give up the data of this member, move its directories version-2 away"
-      files=$(ls "$snapshots" "$logs") || exit
+      files=$(ls "$snapshots" && { [ ! -e "$logs" ] || ls "$logs"; }) || exit
       find_snapshot && damage=$([ ${here.name} = ${keep.name} ] || log_damage) || exit    # a later step judges the member that stays
-      case $damage in *damaged*) fail "$damage, so it may have newer data than belay can read. Copy the logs. To give these changes up, cut that file there" ;; esac
+      case $damage in *damaged*) fail "$damage, so it may have newer data than belay can read. Copy the logs to another directory. To give these changes up, cut that file there" ;; esac
       echo "epoch $epoch"
       echo "$files" | sed -n 's/^snapshot[.]\([0-9a-f]*\).*/zxid \1/p'
       # The names end in hexadecimal numbers, which `ls -v` sorts wrongly. The newest log may be empty, or end in half a record.
@@ -153,7 +154,7 @@ steps:
       check_snapshot "To go on with the older snapshot and the logs, move that file away"
       damage=$(log_damage) || exit
       case $damage in 'by its digests'*) damage= ;; esac    # the guard `next_start` refuses that
-      [ -z "$damage" ] || fail "$damage, so later changes would be lost. Copy the logs. To give these changes up, cut that file there, and move the later logs away"
+      [ -z "$damage" ] || fail "$damage, so later changes would be lost. Copy the logs to another directory. To give these changes up, cut that file there, and move the later logs away"
       [ -n "$newest" ] || fail "it has logs and no snapshot, so its older data may be missing. Put a snapshot from a backup into $snapshots"
       java=$(java_properties) && buffer=$(buffer_in "$java") || exit
       ! { dump SnapshotFormatter "$snapshots/$newest" "$buffer"

@@ -69,8 +69,12 @@ steps:
       is_on reconfigEnabled || fail ${node.config_file} "needs reconfigEnabled=true"
       check_files && check_no_link && lines=$(java_properties && properties) && check_id || exit
       can_save || fail "ZooKeeper cannot write to the directory of" ${node.config_file}": give it to its user"
-      ! would_expose || fail "ZooKeeper would write" ${node.config_file} "anew, and each user could then read the passwords in it. Run chmod o-rx on its directory"
+      check_private
       directories
+      for data in "$snapshots" "$logs"; do
+        [ -d "$data" ] || data=$${data%/*}
+        [ ! -d "$data" ] || can_write "$data" || fail "ZooKeeper cannot write to $data. Give it to its user, or make room there"
+      done
       [ "$(cat ${node.data_dir}/myid)" = ${node.server_id} ] || fail ${node.data_dir}/myid "does not hold" ${node.server_id}
       for data in "$snapshots" "$logs"; do [ ! -e "$data" ] || [ -z "$(ls -A -- "$data" 2>&1)" ] || fail "there is data in $data: set it aside first"; done
 

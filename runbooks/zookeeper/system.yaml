@@ -44,7 +44,7 @@ before_run: |
       [ -n "$port" ] || port=${here.port}
       for _ in 1 2 3 4; do
         set -- $(ask srvr | counts) $(printf srvr | nc -w 3 "$host" "$port" | counts)
-        [ $# = 4 ] || fail "it cannot ask its leader at $host:$port. With localSessionsEnabled, belay needs that to compare their data"
+        [ $# = 4 ] || fail "it cannot ask its leader at $host:$port. With localSessionsEnabled or without digests, belay needs that to compare their data"
         [ "$2" != "$4" ] || return 1
         [ "$1" != "$3" ] || [ $((times += 1)) -lt 2 ] || return 0
         sleep 0.1
@@ -52,6 +52,7 @@ before_run: |
     done
     return 1
   }
+  lacks_digests() { lines=$(running_options; properties) || exit; case $(tls_setting digest.enabled) in '' | [Tt][Rr][Uu][Ee]) false ;; esac; }
   # Prints `differs` if it has other data than the leader. A new session is a change that a majority must log. `srvr` answers even while a disk hangs.
   try_commit() (
     before=$(ask srvr) || exit
@@ -68,8 +69,8 @@ before_run: |
       nc -w 3 ${here.address} ${here.port} | wc -c)
     now=$(mismatches) || exit
     # A write that fails has no digest. Then each mismatch since its start counts, and so does the number of znodes.
-    if is_on localSessionsEnabled; then [ "$${now:-0}" = 0 ] && ! has_other_count || echo differs
-    else [ -z "$seen" ] || [ "$${now:-$seen}" = "$seen" ] || echo differs; fi
+    if is_on localSessionsEnabled || [ -z "$seen" ] || lacks_digests; then [ "$${now:-0}" = 0 ] && ! has_other_count || echo differs
+    else [ "$${now:-$seen}" = "$seen" ] || echo differs; fi
     case $before in *'Mode: observer'*) exit 0 ;; esac
     [ "$size" -ge 40 ] || fail "it opens no session, so writes may hang"
     logs=$(ask conf | sed -n 's,^dataLogDir=\(.*\)/version-2$,\1,p')    # the file may have changed since the start
@@ -77,7 +78,7 @@ before_run: |
     for _ in $(seq 30); do [ -z "$(find -H "$logs/version-2" -name 'log.*' -newermt "@$since")" ] || exit 0; sleep 0.1; done
     fail "it does not write its log in $logs. Its disk may hang, or it runs with localSessionsEnabled although its file no longer says so"
   )
-  properties() { sed -E 's/^\s*([^ \t:=#!]+)\s*[ \t:=]\s*/\1=/; s/\s*$//' ${here.config_file}; }   # Java also accepts `key: value` and `key value`
+  properties() { sed -E 's/^\s*([^ \t:=#!]+)\s*[ \t:=]\s*/\1=/; s/\s*$//; s/\\([^utnrf])/\1/g' ${here.config_file}; }   # Java also accepts `key: value` and `key value`
   setting() { lines=$(properties) && printf '%s\n' "$lines" | sed -n "/^$1=/ { s/^[^=]*=//; h; }; \$ { x; p; }"; }
   is_on() { value=$(setting "$1") || exit; case $value in [Tt][Rr][Uu][Ee]) ;; *) false ;; esac; }
   tls_setting() { printf '%s\n' "$lines" | sed -nE "s/^(-D(zookeeper[.])?)?$1=//p" | tail -n 1; }   # in `lines`, from java_properties and properties
@@ -257,7 +258,10 @@ before_run: |
     mask=$(sed -n 's/^Umask:\s*//p' "/proc/$process/status" 2>/dev/null) || mask=$(systemctl show -P UMask ${here.service})
     case $mask in *[4-7]) false ;; *) setpriv --reuid 65534 --regid 65534 --clear-groups test -e ${here.config_file} ;; esac
   }
+  would_garble() { LC_ALL=C grep -qE '^\s*[^#![:space:]].*(\\[\\utnrf]|[^[:print:][:space:]])' ${here.config_file}; }    # it writes without escapes, and as UTF-8
   check_private() {           # before a start with a list of members that has no version yet
+    ! is_on reconfigEnabled || ! would_garble ||
+      fail "ZooKeeper would write" ${here.config_file} "anew, and spoil a value with a backslash or outside ASCII. Move such a password into a file (passwordPath)"
     ! is_on reconfigEnabled || ! would_expose ||
       fail "ZooKeeper would write" ${here.config_file} "anew, and each user could then read the passwords in it. Run chmod o-rx on its directory"
   }
@@ -331,7 +335,8 @@ before_run: |
         $digest = $id == 0 ? ($last % 2 ** 32 == 0 && $last <= 2 ** 32 && -s SNAPSHOT < 1000 ? 1371985504 : undef)
           : $version == 2 && ($id == $last || $id < $last && $last % 2 ** 32 == 0) ? $sum : undef if $mark eq "/" }
       opendir(ALL, $directory) or die "cannot read $directory\n";
-      @names = sort { hex(substr $a, 4) <=> hex(substr $b, 4) } grep { /^log[.][0-9a-f]+$/ } readdir ALL;
+      @names = sort { hex(substr $a, 4) <=> hex(substr $b, 4) } grep { /^log[.][0-9a-f]+([.]|$)/ } readdir ALL;
+      /^log[.]\w+[.]/ and die "ZooKeeper would read $directory/$_ as a log, and could go back to older data or fail. Move it out of this directory\n" for @names;
       shift @names while @names > 1 && hex(substr $names[1], 4) <= $last;
       while ($name = shift @names) {
         ($file, $is_needed) = ("$directory/$name", !@names || hex(substr $names[0], 4) != $last + 1);
@@ -390,7 +395,14 @@ before_run: |
       [ "$${log:-0}" -gt "$born" ] && [ "$(stat -Lc %W -- "$file")" = "$log" ] || continue
       perl -e 'read(STDIN, $head, 56) == 56 and $time = unpack("x48 q>", $head) and exit($time / 1000 + 5 < $ARGV[0])' "$log" < "$file" || born=$log
     done
-    echo "$born" $(format=%Y; time_of "$logs"/log.*)
+    # A copy of a log has a new time. Its last record has the old one.
+    changed=$(perl -e '$time = shift;
+      for $file (sort { hex(($b =~ /(\w+)$/)[0]) <=> hex(($a =~ /(\w+)$/)[0]) } grep { -s && /log[.][0-9a-f]+$/ } @ARGV) {
+        open(LOG, "<:raw", $file) and seek(LOG, 16, 0) or die "cannot read $file\n";
+        $last = unpack("x32 q>", $head) while read(LOG, $head, 40) == 40 and $size = unpack("x8 N", $head) and seek(LOG, $size - 28, 1) and getc(LOG) eq "B";
+        last if $last }
+      printf "%d", $last > 0 && $last / 1000 + 1 < $time ? $last / 1000 + 1 : $time' "$(format=%Y; time_of "$logs"/log.*)" "$logs"/log.*) || exit
+    echo "$born" "$changed"
   }
   move_data() {               # renames `version-2$1` to `version-2$2`
     directories
@@ -468,6 +480,7 @@ observe:
         sockets=$(ss -Hltn "sport = :${here.election_port}") || exit
         [ -z "$sockets" ] || echo "$sockets" | grep -qvE '[ :]127[.]' || echo loopback=yes
         ! would_expose || echo exposes=yes
+        ! would_garble || echo garbles=yes
         if can_save 2>/dev/null; then echo can_save=yes; else echo can_save=no; fi
       parse: keys
   view: |
@@ -492,7 +505,7 @@ observe:
         own: { node: $node.name, mixed_up: ($conf.serverId != "\($node.server_id)"), mode: $mode,
                version: ($state | capture("version: (?<number>[^-,]+)").number),
                differs: (.commit == "differs"), znodes: [$state | capture("Node count: (?<count>[0-9]+)").count][0],
-               trouble: (if .commit == "differs" then "it has other data than the leader, by ZooKeeper's digest"
+               trouble: (if .commit == "differs" then "it has other data than the leader, by ZooKeeper's digest or by its number of znodes"
                  elif $members | any(.name == "0.0.0.0" and .id != $conf.serverId) then "it knows another member only as 0.0.0.0, so an election can fail. Correct that address with reconfig"
                  elif $file.loopback == "yes" and ($node.address | startswith("127.") | not) then "its election port is open only on loopback. Correct its /etc/hosts, and restart it"
                  elif .tls == "none" then "clients cannot connect over TLS: it shows no certificate with its key. Check its key store and its trust store"
@@ -506,7 +519,7 @@ observe:
                unseen: (.links // "" | split("\n") | sort),
                ports: [$members[] | {id, numbers: [.line | scan(":([0-9]+:[0-9]+):(?:participant|observer)")[0]][0]}],
                buffer: ($file.buffer // "0" | tonumber),
-               cannot_save: ($file.can_save == "no"), exposes: ($file.exposes == "yes"), edited: ($file.edited == "yes"),
+               cannot_save: ($file.can_save == "no"), exposes: ($file.exposes == "yes"), garbles: ($file.garbles == "yes"), edited: ($file.edited == "yes"),
                # A static ensemble gets other members by restarts. That is safe while the old and the new majorities overlap.
                unsaved: ($file.saved != null and (($file.saved | split(" ") | unique) as $saved | ([$members[] | "\(.id)=\(.name)"] | unique) as $now
                  # Its own address may be written as 0.0.0.0.
@@ -588,6 +601,11 @@ guards:
     require: $cluster.members | all(.exposes != true)
     because: ZooKeeper would write `config_file` anew, and each user could then read the passwords in it. Run chmod o-rx on its directory
     evidence: '[$cluster.members[] | select(.exposes == true) | .name] | join(", ")'
+  escapes:
+    on: [join, add-learner, remove]
+    require: $cluster.members | all(.garbles != true or .name == $target.name)
+    because: ZooKeeper would write `config_file` anew, and spoil a value with a backslash or outside ASCII. Move such a password into a file (passwordPath)
+    evidence: '[$cluster.members[] | select(.garbles == true) | .name] | join(", ")'
   saved:
     on: stop
     require: $target.member.unsaved != true

@@ -1844,3 +1844,67 @@ case_file_system_without_birth_times() {
   says 'cannot tell how old the data of n1 and n2 is'
   belay 0 restart-node n3 --yes --override history --because 'no disk was changed'
 }
+
+case_backup_of_a_log_and_no_digests() {
+  start 1
+  reboot_with "echo digest.enabled=false >> $config"
+  client "z.create('/lock')"
+  on n1 'cd /var/lib/zookeeper/version-2 && for file in log.*; do cp -p "$file" "$file.bak"; done'
+  client "z.delete('/lock')"
+  belay 4 rolling-restart --yes
+  says '.bak as a log'
+  belay 0,4 diagnose lab
+  says 'digest.enabled'
+  on n1 'rm /var/lib/zookeeper/version-2/*.bak && systemctl stop zookeeper'
+  on n4 'chown root: /var/lib/zookeeper'
+  eventually 60 takes_writes
+  belay 4 add-node n4 --yes
+  says 'cannot write to /var/lib/zookeeper'
+}
+
+case_copied_files_of_the_only_member_with_the_data() {
+  start 0
+  write_data
+  local node
+  for node in n1 n2 n3; do on $node "systemctl stop $service"; done
+  sleep 3
+  for node in n2 n3; do on $node "rm -r /var/lib/zookeeper/version-2 && systemctl start $service"; done
+  eventually 60 takes_writes
+  on n1 'cd /var/lib/zookeeper && cp -r version-2 new && rm -r version-2 && mv new version-2 && chown -R zookeeper: version-2'
+  belay 4 restart-node n1 --yes --set patience=20s
+  says 'may have the only copy'
+}
+
+case_recovery_beside_a_member_without_its_log() {
+  start 0
+  on n1 "systemctl stop $service"
+  eventually 60 takes_writes
+  write_data
+  fault n2 stop-host
+  on n3 "systemctl stop $service && mkdir /srv/away && mv /var/lib/zookeeper/version-2/log.* /srv/away"
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'n3: exit status 1: /var/lib/zookeeper/version-2 has no transaction log'
+}
+
+case_password_with_a_backslash() {
+  start 0
+  reboot_with "printf '%s\\n' 'ssl.keyStore.password=se\\\\cret' >> $config"
+  belay 4 remove-node n3 --yes
+  says 'spoil a value'
+  on n1 "grep -F 'se\\\\cret' $config"
+}
+
+case_spare_crashes_while_it_joins() {
+  start 1
+  write_data
+  on n3 "systemctl stop $service"
+  eventually 60 takes_writes
+  "$program" add-node n4 --yes >"$scratch/run" 2>&1 &
+  timeout 300 grep -q 'enter.join' <(tail -n +1 -f --pid=$! "$scratch/run" | grep --line-buffered ' act ')
+  on n4 "systemctl kill -s STOP $service && sleep 8 && systemctl kill -s KILL $service && sleep 1 && systemctl restart $service"
+  wait $! || true
+  cat "$scratch/run"
+  eventually 90 takes_writes
+  data_is_whole
+}
