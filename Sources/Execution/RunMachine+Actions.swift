@@ -70,11 +70,20 @@ extension RunMachine {
     where check.findsLoss == true && decisions[check.id] != false && !check.taskKeys.allSatisfy(isDone) {
       if check.taskKeys.contains(where: { failure(of: $0) != nil }) { return "data may be lost" }
       let act = plan.steps[..<place].last { $0.role == .act && decisions[$0.id] != false }
-      if act?.taskKeys.contains(where: { tasks[$0] == .done && withoutWork[$0] == nil }) == true {
+      // A switchover that fails halfway has still demoted the leader.
+      let hasRun = act?.taskKeys.contains {
+        tasks[$0] == .done ? withoutWork[$0] == nil : failure(of: $0) != nil && hasNewTerm
+      }
+      if hasRun == true {
         return "the check \(check.id) has not run, so data may be lost"
       }
     }
     return nil
+  }
+
+  private var hasNewTerm: Bool {
+    guard let before = plan.before?.membership, let now = lastMembership else { return false }
+    return now.term != before.term || now.leader?.label != before.leader?.label
   }
 
   /// Whether all undos have succeeded, and the members are as before.

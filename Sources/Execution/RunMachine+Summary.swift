@@ -67,7 +67,8 @@ extension RunMachine {
       let members = plan.before == nil ? "" : "; the members are as they were before the run"
       let compared = restoration.map { $0 == .restored ? members : "; \($0.text)" }
       return RunSummary(
-        happened: "\(start): \(reason)" + (compared ?? "") + (possibleLoss.map { "; \($0)" } ?? ""),
+        happened: "\(start): \(reason)" + (compared ?? "")
+          + (newLeader + [possibleLoss].compactMap { $0 }).map { "; \($0)" }.joined(),
         undone: backwards,
         stillToUndo: pendingWork.map(\.text), todo: todoOfTransfers,
         next: hasUndoneAll

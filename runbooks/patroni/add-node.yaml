@@ -9,7 +9,7 @@ steps:
   whole:                                    # a dead replica is allowed: the new node may be its replacement
     diagnose: The cluster has a leader
     expect: $before.members | any(.leader and .running)
-    otherwise: '"The cluster has no leader from which the new node could copy the data. \([$before.nodes[] | select(.why != null and (.spare | not)) | "\(.name): \(.why)"] | join("; "))"'
+    otherwise: '"No leader takes writes, so belay adds no node. \([$before.nodes[] | select(.why != null and (.spare | not)) | "\(.name): \(.why)"] | join("; "))"'
 
   reach:
     diagnose: It reaches PostgreSQL and Patroni of every healthy member
@@ -50,42 +50,10 @@ steps:
     expect: test("[)] \($steps.size.version)[^0-9]")
     otherwise: '"It has \(.), and needs version \($steps.size.version)"'
 
-  api:
-    diagnose: Read how the API of each node is protected
-    at: ["${node}", healthy]
-    run: |
-      all=$(configuration) || exit
-      printf '%s\n' "$all" | sed -nE 's/^restapi[.]auth(entication[.]username)?=.+/restapi.authentication/p
-        s/^(restapi[.](certfile|allowlist))=.+/\1/p; s/^(restapi[.]verify_client)=(optional|required)$/\1/p; s/^restapi[.]allowlist_include_members=True$/restapi.allowlist/p'
-    out: { locks: 'split("\n") | unique' }
-
-  locks:
-    diagnose: Compare them
-    out:
-      lacking: |
-        [$steps.api.nodes[]? | select(.node != $inputs.node.name).locks] as $members | [$members[0][]? | select(. as $one | $members | all(index($one)))]
-        - [$steps.api.nodes[]? | select(.node == $inputs.node.name).locks[]] - ($inputs.node.may_differ | [splits("[, ]")])
-
-  locked:                                   # the API of any member can change the settings of all
-    diagnose: Its API is protected like that of the members
-    expect: $steps.locks.lacking == []
-    otherwise: |
-      "Strangers could change the cluster through \($inputs.node.name), because it lacks \($steps.locks.lacking | join(", ")). Add that, or name it in the variable may_differ of the inventory"
-
-  passwords:                                # the step `access` compares all rules, but only when it serves
-    diagnose: Read which nodes let clients in from other machines without a password
-    when: $inputs.node.may_differ | contains("pg_hba.conf") | not
-    at: ["${node}", healthy]
-    run: |
-      if [ ${here.name} != ${node.name} ]; then open_rules; else all=$(configuration) && configured postgresql.pg_hba "$all" | with_trust; fi
-    out: { open: 'split("\n") - [""]' }
-
   closed:
-    diagnose: A member has each of its rules without a password
-    expect: '[$steps.passwords.nodes[]? | select(.node == $inputs.node.name).open[]] - [$steps.passwords.nodes[]? | select(.node != $inputs.node.name).open[]] == []'
-    otherwise: |
-      ([$steps.passwords.nodes[] | select(.node == $inputs.node.name).open[]] - [$steps.passwords.nodes[] | select(.node != $inputs.node.name).open[]])[0] as $rule
-      | "\($inputs.node.name) would let strangers in: its postgresql.pg_hba has a rule with trust that no member has: \($rule). Correct it, or name pg_hba.conf in the variable may_differ of the inventory"
+    use: patroni/check-access
+    with: { node: "${node}" }
+    out: { open: $steps.closed.open }
 
   start:
     act: Start and enable Patroni on it; it copies the data from the leader
@@ -110,7 +78,8 @@ steps:
         [ -z "$left" ] || fail "process" $left "of Patroni does not end. Stop it there"
         data=${node.data_dir}
         [ -e "$data" ] && ! mountpoint -q "$data" || exit 0
-        [ -L "$${data%/}" ] || { name=$(basename -- "$data") && cd -P -- "$(dirname -- "$data")" && mv -T -- "$name" "$name.set-aside-"${run.id}; exit; }
+        [ -L "$${data%/}" ] || { name=$(basename -- "$data") && cd -P -- "$(dirname -- "$data")" && mv -T -- "$name" "$name.set-aside-"${run.id} || exit
+          as_postgres test -w . || { mkdir -m 700 -- "$name" && chown -h postgres: -- "$name"; }; exit; }    # Patroni could not make it again
         # The link must stay. The user postgres may have made it, so root does not follow it.
         data=$(realpath -- "$data") && cd / && as_postgres mv -T -- "$data" "$data.set-aside-"${run.id} && as_postgres mkdir -m 700 -- "$data" ||
           fail "the user postgres cannot rename $data. Move its contents away, and settle this undo"
@@ -151,7 +120,7 @@ steps:
     when: $inputs.node.may_differ | contains("pg_hba.conf") | not
     at: ${node}
     run: open_rules
-    expect: split("\n") - [""] - [$steps.passwords.nodes[]? | select(.node != $inputs.node.name).open[]] == []
+    expect: split("\n") - [""] - $steps.closed.open == []
     otherwise: '"\($here.name) lets strangers in: its hba_file has a rule with trust that no member has. Correct it, or name pg_hba.conf in the variable may_differ of the inventory"'
     within: 1s
 

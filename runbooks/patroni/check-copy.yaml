@@ -42,6 +42,21 @@ steps:
     expect: . == "t" or $here.member.tags.clonefrom != true
     otherwise: '"It has too few free WAL senders or replication slots for a copy. Raise max_wal_senders or max_replication_slots, or remove its tag clonefrom"'
 
+  whole_pages:
+    diagnose: PostgreSQL allows a copy from such a replica
+    when: $before.members | any(.tags.clonefrom == true and (.leads | not) and .name != $inputs.node.name)
+    at: healthy - ${node}
+    empty: ok
+    run: sql -c "select case when pg_is_in_recovery() then full_page_writes else current_setting('full_page_writes')::bool end from pg_control_checkpoint()"
+    expect: . == "t" or ($here.member | .leads or .tags.clonefrom == true | not)
+    otherwise: '"With full_page_writes off, a copy from a replica fails. Remove the tag clonefrom of each replica"'
+
+  directory:
+    diagnose: It could make its data directory
+    when: $inputs.effect != "wipe"
+    at: ${node}
+    run: cd / && can_make 'data directory' ${node.data_dir}
+
   login:
     for: { source: members }
     empty: ok

@@ -139,13 +139,14 @@ steps:
     when: $inputs.effect | IN("stop", "restart")
     with: { node: "${node}" }
 
-  follow:                                   # a member that is stopped already loses nothing by a try
+  access: { use: patroni/check-access, when: $inputs.effect == "join", with: { node: "${node}" } }
+
+  follow:                                   # otherwise it would serve old data, and its API would say that it is well
     for: { source: leader }
     empty: ok
     steps:
       one:
         use: patroni/check-login
-        when: $inputs.effect | IN("start", "join") | not
         with: { from: "${node}", to: "${source}", restarts: true }
 
   cascade:

@@ -540,7 +540,8 @@ observe:
       parse: json
     file:
       run: |
-        name=$(setting name) && sections=$(sed -nE 's/^(raft|citus):.*/\1/p' ${here.config_file}) &&
+        name=$(setting name) && process=$(systemctl show -P MainPID ${here.service}) &&
+          sections=$(grep -saozE '^PATRONI_(RAFT|CITUS)_' "/proc/$process/environ" | tr 'A-Z\0' 'a-z '; sed -nE 's/^(raft|citus):.*/\1/p' ${here.config_file}) &&
           printf 'name=%s\nsections=%s\ndata_dir=%s\n' "$name" "$(echo $sections)" "$(realpath -m -- ${here.data_dir})" &&
           echo "copied=$(last_copy 2>/dev/null)" && problem=$(data_dirs | disk_trouble) && echo "disk=$problem"
       parse: keys
@@ -685,6 +686,7 @@ observe:
           ahead: $ahead,
           foreign_slots: (($postgres.physical_slots // "" | split(" ")) - [$members[].name | ascii_downcase | gsub("[-.]"; "_")] - ($config.slots // {} | keys)
             | map(select(. as $slot | $config.postgresql.use_slots == false or $keeps_slots or ($config.ignore_slots // [] | any(.name == $slot))))),
+          ignores: {all: ($config.postgresql.use_slots == false or $keeps_slots), names: [$config.ignore_slots[]? | select(.type != "logical").name | values]},
           borrowed_slots: (($postgres.used_slots // "" | split(" ")) - [$members[].name | ascii_downcase | gsub("[-.]"; "_")] - ($config.slots // {} | keys)
             | map(select(. as $slot | $config.postgresql.use_slots == false or $keeps_slots or ($config.ignore_slots // [] | any(.name == $slot)) | not))),
           local_commits: ($postgres.local_commits // ""),
@@ -730,6 +732,7 @@ guard_runbooks:
   unmasked: { on: [add-learner, add-voter, start], use: common/check-mask }
   writable_store: { on: [stop, join, transfer-leadership], use: patroni/check-store }
   next_leader: { on: transfer-leadership, use: patroni/check-leader }
+  idle_slots: { on: [remove, wipe], use: patroni/check-slots }
   can_copy: { on: wipe, use: patroni/check-copy }
   caught_up: { on: [stop, remove, wipe], use: patroni/check-replicas }
 
@@ -764,9 +767,16 @@ guards:                       # `stop` includes `restart`
     evidence: '[$target.member.ahead, ($cluster.members[] | select((.healthy | not) and .position > $target.member.position).name)] - ["", null] | unique | join(", ")'
   upstream:
     on: [remove, wipe]
-    require: $target.member.healthy != true or ($cluster.members | all(.tags.replicatefrom != $target.member.id))
+    require: ($target.member | .healthy != true and .receiver != "streaming") or ($cluster.members | all(.tags.replicatefrom != $target.member.id))
     because: another replica gets its changes from ${target}, and may not reach the leader. Change its tag replicatefrom first
     evidence: '[$cluster.members[] | select(.tags.replicatefrom == $target.member.id).name] | join(", ")'
+  last_copy:                  # a replica that a query holds up is not healthy, but has each write on its disk
+    on: [remove, wipe]
+    require: |
+      $target.member as $own | $own.receiver != "streaming" or $own.healthy or ($before.members | all(.leads or .receiver != "streaming"))
+      or ($cluster.members | any((.leads | not) and .name != $target.name and (.healthy or .joining or .receiver == "streaming" and .position >= $own.position)))
+    because: ${target} is behind, but it is the only replica that receives the writes. Add or repair another one first
+    evidence: $target.member.why // ""
   outsiders:
     on: [remove, wipe]
     require: ($target.member.outsiders // []) == []

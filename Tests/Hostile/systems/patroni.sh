@@ -3118,3 +3118,58 @@ case_strict_mode_has_lost_all_replicas() {
   takes_writes
   prints 30000 sql n4 'select count(*) from orders'
 }
+
+case_last_replica_is_held_up_by_a_query() {
+  start 0
+  local node other
+  node=$(follower) other=$(followers | tail -n 1)
+  on "$other" 'systemctl stop patroni'
+  hold_replay "$node"
+  write_data
+  belay 4 remove-node "$node" --yes
+  says 'only replica that receives the writes'
+  prints 2 member_count
+}
+
+case_switchover_that_fails_halfway() {
+  start 0
+  local next node
+  next=$(follower)
+  for node in $(members); do on "$node" "install -m 755 /bin/$([ "$node" = "$next" ] && echo false || echo true) /usr/local/bin/fence"; done
+  configure '{"postgresql": {"pre_promote": "/usr/local/bin/fence"}}'
+  sleep 6
+  belay 6 move-leader --to "$next" --yes
+  says 'data may be lost'
+}
+
+case_late_rollback_after_new_passwords() {
+  start 0
+  local old node
+  old=$(follower)
+  belay 0 remove-node "$old" --yes
+  for node in $(members | grep -vx "$old"); do
+    on "$node" "cp $config /root/old && sed -i '/^restapi:/a\\  allowlist: [0.0.0.0/0]' $config && systemctl reload patroni"
+  done
+  belay 4,6 rollback last --yes
+  says 'lacks restapi.allowlist'
+  on "$old" "! systemctl is-active patroni && sed -i '/^restapi:/a\\  allowlist: [0.0.0.0/0]' $config"
+  sql "$(leader)" "alter role $(sql "$(leader)" 'select rolname from pg_roles where rolreplication and not rolsuper') password 'new'"
+  belay 4,6 rollback last --yes
+  says 'password authentication failed'
+  on "$old" '! systemctl is-active patroni'
+}
+
+case_slot_of_a_replica_that_is_down() {
+  start 1
+  local node other
+  node=$(follower) other=$(followers | tail -n 1)
+  configure '{"ignore_slots": [{"name": "barman", "type": "physical"}], "postgresql": {"parameters": {"full_page_writes": "off"}}}'
+  sleep 6
+  sql "$node" "select pg_create_physical_replication_slot('barman', true)"
+  on "$node" 'systemctl stop patroni'
+  belay 4 remove-node "$node" --yes
+  says barman
+  tag "$other" clonefrom true
+  belay 4 add-node n4 --yes
+  says 'full_page_writes off'
+}

@@ -1877,6 +1877,7 @@ case_copied_files_of_the_only_member_with_the_data() {
 
 case_recovery_beside_a_member_without_its_log() {
   start 0
+  takes_writes
   on n1 "systemctl stop $service"
   eventually 60 takes_writes
   write_data
@@ -1901,9 +1902,10 @@ case_spare_crashes_while_it_joins() {
   on n3 "systemctl stop $service"
   eventually 60 takes_writes
   "$program" add-node n4 --yes >"$scratch/run" 2>&1 &
-  timeout 300 grep -q 'enter.join' <(tail -n +1 -f --pid=$! "$scratch/run" | grep --line-buffered ' act ')
+  local process=$!
+  timeout 300 grep -qE '^ *act +enter.join' <(tail -n +1 -f --pid=$process "$scratch/run") || fail "$(cat "$scratch/run")"
   on n4 "systemctl kill -s STOP $service && sleep 8 && systemctl kill -s KILL $service && sleep 1 && systemctl restart $service"
-  wait $! || true
+  wait $process || true
   cat "$scratch/run"
   eventually 90 takes_writes
   data_is_whole
