@@ -23,7 +23,9 @@ steps:
     verify: It and the other members reach each other's port for replication
     at: ["${node}", healthy]
     each: { peer: ["${node}", healthy] }
-    run: '[ ${here.name} = ${peer.name} ] || check_replication ${peer.name} ${peer.address} ${peer.rpc_port}'
+    run: '[ ${here.name} = ${peer.name} ] || (check_replication ${peer.name} ${peer.address} ${peer.rpc_port}) 2>&1 || true'
+    expect: . == "" or $cluster.agreed and ($here.member == null or $each.member == null)    # the run may have removed it since the plan
+    otherwise: '"\($here.name): \(.)"'
     within: 5s
 
   counts:                                   # factor 2 on three nodes cannot give equal counts: `counts` says which rule applies

@@ -788,5 +788,8 @@ case_file_of_root_in_the_data() {
   on n1 'touch /var/lib/chainfire/raft.json.new'
   belay 4 backup n2 --yes
   says 'cannot write /var/lib/chainfire/raft.json.new'
+  program_fails n1 ls '-lnq*'
+  belay 4,10 status
+  says 'belay cannot list /var/lib/chainfire'
   takes_writes
 }

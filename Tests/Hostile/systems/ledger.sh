@@ -489,7 +489,4 @@ case_files_of_the_members_that_cannot_be_read() {
   for node in n1 n2 n3; do program_fails $node systemctl "*-P?EnvironmentFiles*"; done
   belay 4 add-node n4 --yes
   says 'systemctl is broken'
-  program_fails n1 ls '-lnq*'
-  belay 4,10 status
-  says 'belay cannot list /var/lib/ledger'
 }

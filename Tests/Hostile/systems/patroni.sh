@@ -3164,12 +3164,12 @@ case_slot_of_a_replica_that_is_down() {
   local node other
   node=$(follower) other=$(followers | tail -n 1)
   configure '{"ignore_slots": [{"name": "barman", "type": "physical"}], "postgresql": {"parameters": {"full_page_writes": "off"}}}'
+  tag "$other" clonefrom true
   sleep 6
   sql "$node" "select pg_create_physical_replication_slot('barman', true)"
   on "$node" 'systemctl stop patroni'
   belay 4 remove-node "$node" --yes
   says barman
-  tag "$other" clonefrom true
   belay 4 add-node n4 --yes
   says 'full_page_writes off'
 }

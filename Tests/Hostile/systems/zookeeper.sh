@@ -1901,9 +1901,10 @@ case_spare_crashes_while_it_joins() {
   write_data
   on n3 "systemctl stop $service"
   eventually 60 takes_writes
+  : >"$scratch/run"
   "$program" add-node n4 --yes >"$scratch/run" 2>&1 &
   local process=$!
-  timeout 300 grep -qE '^ *act +enter.join' <(tail -n +1 -f --pid=$process "$scratch/run") || fail "$(cat "$scratch/run")"
+  timeout 300 grep -qE 'Z +act +enter.join' <(tail -n +1 -f --pid=$process "$scratch/run") || fail "$(cat "$scratch/run")"
   on n4 "systemctl kill -s STOP $service && sleep 8 && systemctl kill -s KILL $service && sleep 1 && systemctl restart $service"
   wait $process || true
   cat "$scratch/run"
