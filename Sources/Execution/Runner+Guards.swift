@@ -110,10 +110,10 @@ extension Runner {
       ImpatientTransport(world.transport, except: $0.effect.node)
     }
     for call in await calls + repetitions(of: calls) {
-      var problem = await survey(hurrying: hurry).problem(in: call)
-      if problem != nil, hurry?.hasGivenUpANode == true { problem = await survey.problem(in: call) }
-      while problem != nil, canAct, await hadNoNetwork() { problem = await survey.problem(in: call) }
-      verdicts.append(plan.verdict(on: call, problem: problem))
+      var found = await survey(hurrying: hurry).problems(in: call, of: plan)
+      if !found.isEmpty, hurry?.hasGivenUpANode == true { found = await survey.problems(in: call, of: plan) }
+      while !found.isEmpty, canAct, await hadNoNetwork() { found = await survey.problems(in: call, of: plan) }
+      verdicts.append(plan.verdict(on: call, problems: found))
     }
     return verdicts
   }

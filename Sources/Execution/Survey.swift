@@ -10,6 +10,8 @@ package struct Survey: Sendable {
   private var checker: StepChecker
   /// How many commands may run at the same time.
   let atOnce: Int
+  /// Whether it also runs the checks after a failed one, unless they read its values.
+  private var goesOn = false
 
   package init(
     transport: any CommandTransport, observer: Observer?, secrets: [String: Secret] = [:],
@@ -32,16 +34,17 @@ package struct Survey: Sendable {
     guard plan.before?.membership != nil || plan.isApplicable else { return plan }
     let calls = plan.earlyCalls(
       of: planner.system?.guardRunbooks ?? [], units: checker.observer?.units ?? [:])
-    let problems = await inParallel(calls) { await problem(in: $0.call) }
-    for (due, problem) in zip(calls, problems) { plan.note(due.call, of: due.step, problem: problem) }
+    let problems = await inParallel(calls) { [plan] in await self.problems(in: $0.call, of: plan) }
+    for (due, found) in zip(calls, problems) { plan.note(due.call, of: due.step, problems: found) }
     return plan
   }
 
-  /// Runs the runbook of a guard. Returns why it refuses, and nil only if all its steps have passed.
-  func problem(in call: GuardCall) async -> String? {
+  /// Runs the runbook of a guard. Returns why it refuses, and nothing only if all its steps have passed. Under an
+  /// override it goes on after a failure, because the operator has not seen the later checks.
+  func problems(in call: GuardCall, of plan: Plan) async -> [String] {
     let name = call.declared.use.value
     guard let runbook = call.declared.runbook, let observer = checker.observer else {
-      return "belay has not loaded \(name)"
+      return ["belay has not loaded \(name)"]
     }
     let planner = Planner(
       runbook: runbook, cluster: observer.cluster, system: observer.system,
@@ -51,13 +54,14 @@ package struct Survey: Sendable {
       origin: Plan.Origin(runbook: name, inventories: []), sources: [:])
     var survey = self
     survey.checker.needsMembers = call.effect.kind != .start
+    survey.goesOn = plan.override(of: call.declared.name) != nil
     do {
-      return try await survey.plan(with: planner, PlanningFacts(observation: call.observation)).refusals
-        .first?
-        .reason
+      let checked = try await survey.plan(with: planner, PlanningFacts(observation: call.observation))
+      let reasons = checked.refusals.map(\.reason).withoutRepetitions
+      return survey.goesOn ? reasons : Array(reasons.prefix(1))
     } catch {
-      return
-        "belay could not run \(name): \((error as? DiagnosticList)?.diagnostics.first?.message ?? "\(error)")"
+      let why = (error as? DiagnosticList)?.diagnostics.first?.message ?? "\(error)"
+      return ["belay could not run \(name): \(why)"]
     }
   }
 
@@ -151,8 +155,10 @@ package struct Survey: Sendable {
   private func dueSteps(in draft: Plan, facts: PlanningFacts) -> [PlannedStep] {
     var afterAnAct = Set(draft.steps.filter { $0.role == .act && !$0.isSkipped }.map(\.id))
     var due: [PlannedStep] = []
+    var withoutValues: Set<StepID> = []
     func isReady(_ step: PlannedStep) -> Bool {
       step.needs.allSatisfy { need in
+        if withoutValues.contains(need) { return true }
         if case .passed? = facts.results[need] { return true }
         // A skipped step is ready when all steps that it needs are.
         return draft.step(need).map { $0.isSkipped && isReady($0) } ?? false
@@ -160,6 +166,13 @@ package struct Survey: Sendable {
     }
     for step in draft.steps {
       if step.needs.contains(where: afterAnAct.contains) { afterAnAct.insert(step.id) }
+      if goesOn {
+        let hasFailed = facts.results[step.id].map { if case .passed = $0 { false } else { true } }
+        if hasFailed ?? !withoutValues.isDisjoint(with: step.stepsThatItReads) {
+          withoutValues.insert(step.id)
+          continue
+        }
+      }
       guard step.role == .diagnose, !afterAnAct.contains(step.id), !step.isSkipped,
         facts.results[step.id] == nil
       else { continue }
@@ -219,6 +232,13 @@ extension PlannedStep {
       step.tasks[index].kind = .command(command)
     }
     return step
+  }
+
+  fileprivate var stepsThatItReads: [StepID] {
+    var texts = out.values + [expect, otherwise].compactMap(\.self) + tasks.flatMap(\.lateValues).map(\.path)
+    if case .when(let text) = condition { texts.append(text) }
+    return texts.flatMap { $0.matches(of: /steps\.([A-Za-z0-9_-]+)/) }
+      .map { locals?.steps[String($0.1)] ?? StepID(String($0.1)) }
   }
 
   /// A condition stays open if an act stands before its step, even if the plan skips this act.

@@ -199,6 +199,26 @@ import Testing
     #expect(try await bench.start(bench.transport(), plan: plan) == .done)
   }
 
+  @Test(arguments: [nil, 2]) func anOverrideHidesNoLaterCheck(checks: Int?) async throws {
+    let check = """
+      summary: A check.
+      inputs: { node: { type: node, help: any } }
+      steps:
+        first: { diagnose: First, at: "${node}", run: "echo no logs >&2; false", out: { size: . } }
+        reader: { diagnose: Reader, expect: $steps.first.size == "1", otherwise: '"no size"' }
+        last: { diagnose: Last, at: "${node}", run: "echo no feed >&2; false" }
+      """
+    let bench = try bench(stop, start, check: check)
+    var plan = try bench.plan()
+    plan.overrides = [GuardOverride(guardName: "next_start", because: "a test", checks: checks)]
+    let end = try await bench.start(bench.transport(), plan: plan)
+    #expect(bench.acts(on: "n2") == (checks == nil ? [] : ["stop", "start"]))
+    let summary = try bench.replay().machine.summary(exit: end, run: bench.run).happened
+    #expect(
+      summary.contains("no feed. To accept all of these risks, write --override next_start:2")
+        == (checks == nil))
+  }
+
   @Test(arguments: [("n2", [String]()), ("n3", ["moved"])])
   func theNextLeaderIsTheOneThatTheRunChooses(_ next: String, _ acts: [String]) async throws {
     let bench = try bench(

@@ -149,7 +149,7 @@ steps:
   synced:
     verify: It is synced, and so are all others
     expect: $cluster.members | length > 1 and all(.healthy) and any(.name == $inputs.node.name)
-    otherwise: '"Not all members are synced with \($inputs.node.name): \([$cluster.members[] | "\(.name) is \(.state // .health)\(if .id == "AUTO" then " (set wsrep_node_incoming_address)" else "" end)"] | join(", "))"'
+    otherwise: '"Not all members are synced with \($inputs.node.name): \([$cluster.members[] | "\(.name) is \(.state // "\(.health) (\(.why))")\(if .id == "AUTO" then " (set wsrep_node_incoming_address)" else "" end)"] | join(", "))"'
     within: 5m
     every: 1s
     steady: 3

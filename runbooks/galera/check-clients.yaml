@@ -2,6 +2,7 @@ runbook: galera/check-clients
 summary: Check that clients could use a node after its next start.
 inputs:
   node: { type: node, help: the node that starts }
+  effect: { type: string, default: start, help: "what happens to it; before a join, no check has compared its files with its server" }
 
 steps:
   unit:                                     # the guard `starts_alone` judges the first two
@@ -101,7 +102,7 @@ steps:
     out:
       names: |
         ($steps.settings.nodes[] | select(.node == $inputs.node.name).values) as $own | [$steps.settings.nodes[] | select(.node != $inputs.node.name).values] as $others
-        | if $inputs.node.name | IN($before.members[].name, $before.missing[]) then ["lower_case_table_names"] + ["encryption_keys" | select($others | any(.encryption_keys))] + (["plugin_file_key_management"] - ($own | keys))
+        | if $inputs.effect != "join" and ($inputs.node.name | IN($before.members[].name, $before.missing[])) then ["lower_case_table_names"] + ["encryption_keys" | select($others | any(.encryption_keys))] + (["plugin_file_key_management"] - ($own | keys))
           else [$own, $others[] | keys[]] | unique end
         | map(select(. as $name | if . == "tls" then $own.tls == null
             elif startswith("ssl_ca_") then $own[$name] == null and ($others | all(has($name)))

@@ -59,9 +59,9 @@ steps:
     at: ["${node}", "healthy - ${node}"]
     unreachable: skip
     run: |
-      if [ ${here.name} = ${node.name} ]; then most=2000; else most=10000; fi
+      if [ ${here.name} = ${node.name} ]; then least=20; else least=2; fi
       sql -NBe "set session wsrep_on = off; select sum(table_rows) as total, concat(table_schema, '.', table_name) from information_schema.partitions
-        where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') group by 2 having total > 0 order by 1 desc limit $most"
+        where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema') group by 2 having total >= $least"
     parse: { lines: '^(?<value>\d+)\t(?<key>.+)$' }
     out: { rows: from_entries | map_values(tonumber) }
     timeout: 10m

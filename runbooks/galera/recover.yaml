@@ -331,6 +331,16 @@ steps:
     rollback: none
     because: the data still holds the position, so `belay recover` can run again
 
+  hold:                                     # the run may pause before `keep`
+    act: Disable MariaDB on the others for now, so that no reboot replaces their data
+    at: ${nodes}
+    run: |
+      [ ${here.name} != ${steps.first.name} ] || { echo "not needed: it starts first"; exit; }
+      systemctl disable --quiet ${here.service}
+    idempotent: true
+    rollback: none
+    because: the run enables it again when it starts them
+
   start:                                    # it makes a new cluster, which the others join
     act: Start that node as a new cluster
     at: ${nodes}
@@ -348,16 +358,6 @@ steps:
     timeout: 10m
     rollback: none
     because: clients use it from then on
-
-  hold:                                     # the run may pause before `keep`
-    act: Disable MariaDB on the others for now, so that no reboot replaces their data
-    at: ${nodes}
-    run: |
-      [ ${here.name} != ${steps.first.name} ] || { echo "not needed: it serves"; exit; }
-      systemctl disable --quiet ${here.service}
-    idempotent: true
-    rollback: none
-    because: the run enables it again when it starts them
 
   serves:
     verify: It serves

@@ -27,10 +27,13 @@ package struct PlannedGuard: Codable, Hashable, Sendable {
 package struct GuardOverride: Codable, Hashable, Sendable {
   package var guardName: String
   package var because: String
+  /// How many failed checks of the guard's runbook it accepts; nil for one. A refusal shows only the first.
+  package var checks: Int?
 
-  package init(guardName: String, because: String) {
+  package init(guardName: String, because: String, checks: Int? = nil) {
     self.guardName = guardName
     self.because = because
+    self.checks = checks
   }
 }
 
@@ -172,10 +175,10 @@ extension Plan {
       reason: "\(effect.node) has the only available copy of \(loss.names)", evidence: [])
   }
 
+  package func override(of name: String) -> GuardOverride? { overrides?.last { $0.guardName == name } }
+
   func overriding(_ verdict: DeclaredVerdict) -> DeclaredVerdict {
-    guard verdict.decision == .refuse,
-      let override = overrides?.first(where: { $0.guardName == verdict.guardName })
-    else { return verdict }
+    guard verdict.decision == .refuse, let override = override(of: verdict.guardName) else { return verdict }
     var verdict = verdict
     verdict.decision = .overridden
     verdict.reason += "; overridden: \(override.because)"

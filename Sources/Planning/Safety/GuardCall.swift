@@ -110,17 +110,20 @@ extension Plan {
     return PlannedEffect(kind: .start, node: node)
   }
 
-  /// `problem`: why the guard's runbook has failed; nil if it has passed.
-  package func verdict(on call: GuardCall, problem: String?) -> DeclaredVerdict {
-    overriding(
-      DeclaredVerdict(
-        guardName: call.declared.name, decision: problem == nil ? .allow : .refuse,
-        reason: problem ?? "holds",
-        evidence: []))
+  /// `problems`: why steps of the guard's runbook have failed.
+  package func verdict(on call: GuardCall, problems: [String]) -> DeclaredVerdict {
+    let name = call.declared.name
+    let list = problems.enumerated().map { "(\($0 + 1)) \($1)" }.joined(separator: " ")
+    var verdict = DeclaredVerdict(
+      guardName: name, decision: problems.isEmpty ? .allow : .refuse,
+      reason: problems.count > 1 ? list : problems.first ?? "holds", evidence: [])
+    guard problems.count > override(of: name)?.checks ?? 1 else { return overriding(verdict) }
+    verdict.reason += ". To accept all of these risks, write --override \(name):\(problems.count)"
+    return verdict
   }
 
-  package mutating func note(_ call: GuardCall, of step: StepID, problem: String?) {
-    let verdict = verdict(on: call, problem: problem)
+  package mutating func note(_ call: GuardCall, of step: StepID, problems: [String]) {
+    let verdict = verdict(on: call, problems: problems)
     note([verdict], on: call.effect, of: step)
     applyable = isApplicable
     guard let index = timeline.firstIndex(where: { $0.step == step }) else { return }

@@ -2228,3 +2228,47 @@ case_compressor_is_missing_and_tables_come_and_go() {
   belay 4 "${words[@]}" --yes
   says 'grastate.dat is empty or damaged'
 }
+
+case_override_that_would_hide_a_second_risk() {
+  start 0
+  on n3 "printf '[mysqld]\nlog_bin=own\nserver_id=3\n' >> $config && systemctl restart mariadb"
+  as_root n3 "change master to master_host = '127.0.0.1', master_port = 1"
+  crash n3
+  eventually 30 prints 2 wsrep n1 cluster_size
+  belay 4 restart-node n3 --yes
+  says 'deletes the binary logs'
+  belay 4 restart-node n3 --yes --override next_start --because 'the logs are copied'
+  says 'it would replicate from'
+  says '--override next_start:2'
+  belay 0 plan restart-node n3 --override next_start:2 --because 'both are known'
+}
+
+case_rollback_of_a_removal_with_untried_files() {
+  start 0
+  as_root n3 "change master to master_host = '127.0.0.1', master_port = 1"
+  belay 6 remove-node n3 --yes --override replication --because moved --rehearse-failure stop:after
+  says 'it would replicate from'
+  on n3 '! systemctl is-active mariadb && systemctl start mariadb'
+  as_root n3 'stop slave; reset slave all'
+  inventory_says n3 member
+  on n2 "printf '[mysqld]\ndefault_time_zone=+09:00\n' >> $config"
+  BELAY_HOME=$scratch/second belay 6 remove-node n2 --yes --rehearse-failure stop:after
+  says default_time_zone
+  on n2 '! systemctl is-active mariadb'
+}
+
+case_full_copy_over_rows_of_one_member() {
+  start 0
+  as_root n3 'use lab; create table legacy (id int primary key, text char(200)) engine = MyISAM; insert into legacy select seq, seq from seq_1_to_5000; alter table legacy engine = InnoDB'
+  on n1 'mv /usr/bin/rsync /usr/bin/rsync.away'
+  belay 4 restart-node n3 --yes
+  says 'on n1, rsync is not installed'
+  on n1 'mv /usr/bin/rsync.away /usr/bin/rsync'
+  as_root n3 "set global read_only = on; set global wsrep_provider_options = 'gmcast.isolate=1'"
+  eventually 30 prints 2 wsrep n1 cluster_size
+  belay 4 restart-node n3 --yes
+  says 'undo SET GLOBAL of read_only'
+  crash n3
+  belay 4 restart-node n3 --yes
+  says 'only n3 has the rows of lab.legacy'
+}
