@@ -265,7 +265,7 @@ steps:
 
   unknown_feed:
     diagnose: Its start would not begin a replication from a server outside the cluster
-    when: $before.members | any(.name == $inputs.node.name and .peers != null and ($inputs.effect != "join" or .replicates)) | not    # `join` undoes a removal
+    when: $before.members | any(.name == $inputs.node.name and .peers != null and ($inputs.effect != "join" or .replica_threads >= 2)) | not    # `join` undoes a removal
     at: ${node}
     run: |
       source=$(next_source) || exit

@@ -132,7 +132,9 @@ steps:
     # belay: allow stop-without-effect because it is not a member then
     rollback:
       run: |
-        case $(ask '#{own => [Name(Q) || Members() == [node()], Q <- rabbit_amqqueue:list(), rabbit_amqqueue:info(Q, [messages]) /= [{messages, 0}]]}' 2>/dev/null) in *'["'*)
+        own=$(ask '#{own => [Name(Q) || rabbit:is_running(), Members() == [node()], Q <- rabbit_amqqueue:list(), rabbit_amqqueue:info(Q, [messages]) /= [{messages, 0}]]}' 2>&1) ||
+          [ "$(systemctl show -P ActiveState ${node.service})" != active ] || fail "belay could not check whether it has messages of its own. Look there, and stop it. $own"
+        case $own in '{"own":["'*)
           fail "it serves as a cluster of its own, and has messages. Move them to the cluster, or stop it to give them up" ;;
         esac
         systemctl disable --now ${node.service} && transfer_queues mv .set-aside-${run.id} || exit

@@ -22,7 +22,8 @@ steps:
         Named = fun Named({Key, Queue}) when Key == queue; Key == source_address -> [Source(fun("src-address", _) -> Queue; (_, _) -> Queue end) || is_binary(Queue)];
           Named({Key, _}) when Key == destination; Key == destinations; Key == declarations -> [];
           Named({_, More}) -> Named(More); Named(All) when is_list(All) -> lists:flatmap(Named, All); Named(_) -> [] end,
-        Static = [{rabbit_data_coercion:to_binary(Own), Queue} || {Own, Settings} <- application:get_env(rabbitmq_shovel, shovels, []), Queue <- Named(Settings)],
+        Shovels = [Shovel || N <- Members(), lists:member(N, [node() | nodes()]), Shovel <- erpc:call(N, application, get_env, [rabbitmq_shovel, shovels, []], 5000)],
+        Static = [{rabbit_data_coercion:to_binary(Own), Queue} || {Own, Settings} <- Shovels, Queue <- Named(Settings)],
         Safe = #{<<"ack-mode">> => <<"on-confirm">>, <<"resource-cleanup-mode">> => <<"never">>},
         #{remedies => lists:map(fun erlang:iolist_to_binary/1,
           [["Give the upstream ", Own, " resource-cleanup-mode never"] || {Own, Get} <- Upstreams, Get("resource-cleanup-mode", none) /= <<"never">>]
@@ -33,7 +34,7 @@ steps:
           ++ [["Let the shovel ", Own, " read a queue without auto-delete, instead of ", Name(Q)] || {Own, Queue} <- [{Own, Source(Get)} || {_, Own, Get} <- Each("shovel")] ++ Static,
             Q <- rabbit_amqqueue:list(), amqqueue:is_auto_delete(Q), element(4, amqqueue:get_name(Q)) == Queue]
           ++ ["Give each shovel in advanced.config a named queue and ack_mode on_confirm"
-            || nomatch /= re:run(io_lib:format("~w", [application:get_env(rabbitmq_shovel, shovels, [])]), "queue,<<>>|no_ack|on_publish")]
+            || nomatch /= re:run(io_lib:format("~w", [Shovels]), "queue,<<>>|no_ack|on_publish")]
           ++ [["Give ", Own, " ack-mode on-confirm"] || {_, Own, Get} <- Each("shovel") ++ Each("federation-upstream"), Get("ack-mode", <<"on-confirm">>) /= <<"on-confirm">>])}'
     parse: json
     expect: .remedies == []

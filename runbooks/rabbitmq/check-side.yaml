@@ -42,11 +42,14 @@ steps:
           says("Cluster minority") { split("", lost); paused = 1 }
           says("rabbit on node [^ ]+ up") { found = "no"; alone = 0; delete lost[word[4]] }
           says("rabbit on node [^ ]+ down") && !paused { lost[word[4]] = 1 } says("[*][*] Node [^ ]+ not responding") && !paused { lost[word[3]] = 1 }
-          END { for (name in lost) found = found " " name; print found }'
+          END { for (name in lost) found = found " " name; print found }' || exit
+      known=${node.data_dir}/mnesia/${node.rabbit_name}/cluster_nodes.config    # its log has no line about a member that has joined since
+      [ ! -e "$known" ] || tr -cs '[:alnum:]@._-' ' ' < "$known"
     expect: |                               # RabbitMQ logs a partition only when the sides meet again. So it must have seen a member that runs now
-      startswith("empty") and $inputs.effect == "remove" or (ltrimstr("empty ") | split(" ") | .[0] == "no" and [$before.members[] | select(.answered).id] - .[1:] != [])
+      startswith("empty") and $inputs.effect == "remove" or (ltrimstr("empty ") | split("\n") | map(split(" ")) as [$log, $known]
+        | $log[0] == "no" and [$before.members[] | select(.answered).id | select($known == null or IN($known[]))] - $log[1:] != [])
     otherwise: |
-      sub("^empty ?"; "") | if . == "" then "belay finds no log of \($inputs.node.name), so it could not check whether it has stopped during a partition"
+      (split("\n")[0] // "") | sub("^empty ?"; "") | if . == "" then "belay finds no log of \($inputs.node.name), so it could not check whether it has stopped during a partition"
       elif startswith("unknown") then "belay could not check whether \($inputs.node.name) has stopped during a partition: \(ltrimstr("unknown: "))"
       else "By its log, \($inputs.node.name) has stopped during a partition, or after all members that run now" end
       + if $inputs.effect == "remove" then ". It may have queues and messages that the others do not know. To go on without them, override this guard: its data stays on its disk"

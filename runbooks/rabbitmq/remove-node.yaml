@@ -41,12 +41,19 @@ steps:
     run: rabbit 'Fit(Refills(binary_to_atom(_1, utf8)))' ${node.rabbit_name}
     timeout: 5m
 
+  consumers:                                # before the guard `auto_delete` looks, so only an override lets one pass
+    diagnose: Check whether an auto-delete queue has a consumer there
+    at: any(members - ${node})
+    run: ask '#{any => [] /= AutoDeleted(list_to_atom("'${node.rabbit_name}'"))}'
+    parse: json
+    out: { accepted: .any }
+
   forget:
     act: Take its copies out of the queues, and remove it from the cluster
     at: any(members - ${node})
     effect: { remove: "${node}" }
-    # belay: allow text-may-run because the value is a number
-    run: leave ${node.rabbit_name} ${steps.only.count}
+    # belay: allow text-may-run because the values are a number, and true or false
+    run: leave ${node.rabbit_name} ${steps.only.count} ${steps.consumers.accepted}
     timeout: ${patience}
     idempotent: true
     retries: 2

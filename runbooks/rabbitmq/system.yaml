@@ -288,7 +288,7 @@ before_run: |
   # Clients may also declare a classic queue meanwhile. The others would drop its messages, so belay closes the node to them, and looks again before the stop.
   # `delete_member` destroys the old copy also if the others cannot commit the change. So belay asks them before each queue.
   # A node whose log of quorum queues has died, as on a full disk, never answers a request to delete a copy or to stop. So it is halted.
-  leave() {                   # $2: how many queues the operator has given up
+  leave() {                   # $2: how many queues the operator has given up. $3: true if that holds for auto-delete queues too
     rabbit '
       Old = binary_to_atom(_1, utf8),
       Held = fun() -> [Found || Found = {_, _, Nodes, _} <- Now(), lists:member(Old, Nodes)] end,
@@ -296,7 +296,7 @@ before_run: |
       length(Given) =< binary_to_integer(_2) orelse throw([_1, " has the only copy of a queue that the plan does not name. Plan again"]),
       Kept = fun() -> [Found || Found = {Q, _, _, _} <- Held(), not lists:keymember(Name(Q), 1, Given)] end,
       Planned = maps:from_list([{Name(Q), true} || {Q, _, _, _} <- Held()]),
-      Accepted = AutoDeleted(Old),
+      Accepted = [Queue || _3 == <<"true">>, Queue <- AutoDeleted(Old)],
       HasNoLog = fun Ask(0) -> true; Ask(Tries) -> lists:keymember(Old, 1, Raft()) andalso undefined == rpc:call(Old, erlang, whereis, [ra_log_wal], 5000)
         andalso ok == timer:sleep(500) andalso Ask(Tries - 1) end,
       CanSpare = fun(Q, Nodes, Down) -> Rest = Nodes -- [Old],
@@ -323,7 +323,7 @@ before_run: |
       Ran = lists:keymember(Old, 1, Raft()), [begin Close(), ok = rpc:call(Old, rabbit, stop, []) end || Ran],
       try NoNewQueue([classic]), Shrink(), Moved([stream, quorum, mirrored, classic]) catch Class:Why -> [rpc:call(Old, rabbit, start, []) || Ran], erlang:Class(Why) end,
       [Unbind(Q) || {_, Kind, Q} <- Given, Kind == classic orelse Kind == mirrored],
-      [catch rabbit_amqqueue:delete(Q, false, false, <<"belay">>) || {_, Kind, Q} <- Given, Kind == quorum orelse Kind == stream], ok' "$1" "$2" || return
+      [catch rabbit_amqqueue:delete(Q, false, false, <<"belay">>) || {_, Kind, Q} <- Given, Kind == quorum orelse Kind == stream], ok' "$1" "$2" "$${3:-false}" || return
     members=$(ask '#{members => Members()}') || return
     case $members in *"\"$1\""*) rabbitmqctl -q forget_cluster_node "$1" || return ;; esac
   }
@@ -463,7 +463,7 @@ observe:
       } end
   lists_dead: true            # only `forget_cluster_node` takes a node from the list
   identify: $member.id == $node.rabbit_name
-  compare: '{version, drained, plugins, ports, sockets: (.sockets // [] | sort)}'
+  compare: '{version, drained, plugins, ports, sockets: (.sockets | if . == null then null else sort end)}'
 
 unsupported:
   queue_type:

@@ -2267,7 +2267,7 @@ case_full_copy_over_rows_of_one_member() {
   as_root n3 "set global read_only = on; set global wsrep_provider_options = 'gmcast.isolate=1'"
   eventually 30 prints 2 wsrep n1 cluster_size
   belay 4 restart-node n3 --yes
-  says 'undo SET GLOBAL of read_only'
+  says 'read_only. Write these values'
   crash n3
   belay 4 restart-node n3 --yes
   says 'only n3 has the rows of lab.legacy'

@@ -195,7 +195,8 @@ case_refusal_is_shown_once() {
   belay 4 move-leader "$first" --yes
   says 'Check curl_config'
   SECONDS=0
-  belay 5 move-leader "$first" --yes --override next_leader --because test
+  # The edited file needs a reload, which has no undo.
+  belay 5,6 move-leader "$first" --yes --override next_leader --because test
   says 'no auth header received'
   [ $SECONDS -lt 20 ] || fail 'belay repeated the request'
   prints "$first" leader

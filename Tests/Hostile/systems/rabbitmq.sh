@@ -1039,6 +1039,8 @@ case_federation_and_shovels() {
   on n2 "$ctl eval 'application:set_env(rabbitmq_shovel, shovels, [{static, [{ack_mode, no_ack}]}]).'"
   belay 4 restart-node n2 --yes
   says 'Delete ack-mode from the upstream set fast. Give each shovel in advanced.config'
+  belay 4 restart-node n3 --yes
+  says 'Give each shovel in advanced.config'
 }
 
 case_unlisted_voter_and_a_plugin_on_one_node() {
@@ -1572,4 +1574,40 @@ case_shovel_to_one_node_and_an_empty_auto_delete_queue() {
   sleep 5
   belay 4 plan restart-node n3
   says 'RabbitMQ deletes queue mirrored.busy'
+}
+
+case_join_after_a_member_has_stopped_during_a_partition() {
+  start 1
+  local node
+  for node in n1 n2; do fault n3 drop-from $node && fault $node drop-from n3; done
+  on n3 "$ctl eval '[erlang:disconnect_node(N) || N <- nodes()].'"
+  eventually 120 eval "on n3 'cat /var/log/rabbitmq/*.log' | grep -c 'rabbit on node .* down' | grep -qv '^[01]$'"
+  eventually 90 client n3 "c.queue_declare('invoices', durable=True); publish('invoices', 5)"
+  on n3 "systemctl stop $service"
+  for node in n1 n2 n3; do fault $node accept-all; done
+  eventually 120 prints 2 member_count
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  belay 4 restart-node n3 --yes
+  says 'has stopped during a partition'
+}
+
+case_consumer_that_comes_as_a_removal_begins() {
+  start 0
+  client n1 "c.queue_declare('mirrored-jobs', durable=True, auto_delete=True); publish('mirrored-jobs', 5)"
+  # The act calls rabbitmqctl on another member. This script lets a consumer come first.
+  local node
+  for node in n1 n2; do
+    on $node 'cat > /usr/local/sbin/rabbitmqctl && chmod 755 /usr/local/sbin/rabbitmqctl' <<END
+#!/bin/sh
+case "\$*" in *'Accepted ='*)
+  systemd-run -q -u reader python3 -c "import pika; c = pika.BlockingConnection(pika.ConnectionParameters('$(address n3)', credentials=pika.PlainCredentials('reader', 'lab'))).channel(); c.basic_consume('mirrored-jobs', print); c.start_consuming()" 2>/dev/null && sleep 5 ;;
+esac
+exec /usr/sbin/rabbitmqctl "\$@"
+END
+  done
+  on n1 "$ctl add_user reader lab && $ctl set_permissions reader '.*' '.*' '.*'"
+  belay 6,7 remove-node n3 --yes
+  says 'would be deleted with its messages'
+  on n1 "$ctl list_queues name" | grep mirrored-jobs
 }

@@ -312,7 +312,7 @@ case_file_that_takes_the_votes_of_the_others() {
   start 0
   on n3 "sed -i '/^server.[12]/s/participant/observer/' \$(sed -n 's/^dynamicConfigFile=//p' $config)"
   belay 4 restart-node n3 --yes
-  says 'only 1 of 3 voters'
+  says 'only 1 of the voters'
   belay 6 restart-node n3 --yes --override next_start --because 'a test'
   prints '' mode n3
   takes_writes
@@ -599,7 +599,7 @@ case_deleted_transaction_logs() {
   on "$node" 'find /var/lib/zookeeper* -name "log.*" | sort | head -n 1 | xargs rm'
   belay 4 restart-node "$node" --yes
   says 'a transaction log is missing'
-  belay 6,7 restart-node "$node" --yes --override next_start --because test --set patience=20s
+  belay 6,7 restart-node "$node" --yes --override next_start:2 --because test --set patience=20s
   belay 4 status
   says 'other data than the leader'
   belay 4 remove-node "$(leader)" --yes
