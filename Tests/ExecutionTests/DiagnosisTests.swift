@@ -34,7 +34,7 @@ import Transport
           CommandResult(
             exit: .status(0), stdout: CapturedOutput(bytes: Array(text.utf8), total: text.utf8.count)))
       }
-      if request.command.hasSuffix("\nforces_new") { return printed("false") }
+      if request.command.hasSuffix("&& forces_new") { return printed("false") }
       if request.command.hasSuffix("\nexpired_certificates") { return printed("") }
       if request.command.hasSuffix("then echo no; fi") { return printed("") }
       let asksEtcd = request.command.contains("metrics | sed") || request.command.contains("alarm list ;;")
