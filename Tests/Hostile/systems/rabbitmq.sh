@@ -1579,7 +1579,7 @@ case_shovel_to_one_node_and_an_empty_auto_delete_queue() {
 case_join_after_a_member_has_stopped_during_a_partition() {
   start 1
   local node
-  for node in n1 n2; do fault n3 drop-from $node && fault $node drop-from n3; done
+  for node in n1 n2; do fault n3 drop-from $node; fault $node drop-from n3; done
   on n3 "$ctl eval '[erlang:disconnect_node(N) || N <- nodes()].'"
   eventually 120 eval "on n3 'cat /var/log/rabbitmq/*.log' | grep -c 'rabbit on node .* down' | grep -qv '^[01]$'"
   eventually 90 client n3 "c.queue_declare('invoices', durable=True); publish('invoices', 5)"

@@ -2450,7 +2450,7 @@ case_late_rollback_after_an_empty_master_was_replaced() {
   start 0
   local node
   for node in n1 n2 n3; do
-    redis $node config set save "''" appendonly yes && redis $node config rewrite
+    redis $node config set save "''" appendonly yes; redis $node config rewrite
     sentinel $node set orders down-after-milliseconds 60000
   done
   write_data
@@ -2471,7 +2471,7 @@ case_failed_join_of_a_dead_master() {
   eventually 60 takes_writes
   eventually 60 prints 2 member_count
   local node
-  for node in n2 n3; do redis $node acl setuser app on "'>pw'" && redis $node config rewrite; done
+  for node in n2 n3; do redis $node acl setuser app on "'>pw'"; redis $node config rewrite; done
   belay 5 add-node n1 --yes
   prints enabled on n1 'systemctl is-enabled redis-sentinel'
   on n1 'systemctl start redis-server'
@@ -2482,7 +2482,7 @@ case_only_other_replica_was_emptied() {
   start 1
   redis n1 'eval "for i = 1, 1000 do redis.call(\"set\", i, i) end" 0'
   eventually 10 prints 1000 redis n3 dbsize
-  redis n3 config set replica-read-only no && redis n3 flushall
+  redis n3 config set replica-read-only no; redis n3 flushall
   belay 4 remove-node n2 --yes
   says 'lacks keys'
   belay 0 plan remove-node n3
@@ -2497,7 +2497,7 @@ case_late_rollback_beside_an_old_password_of_the_sentinels() {
   belay 0 add-node n4 --yes
   local node
   for node in n1 n2 n3 n4; do
-    redis $node config set masterauth new && redis $node acl setuser default resetpass "'>new'"
+    redis $node config set masterauth new; redis $node acl setuser default resetpass "'>new'"
     on $node "sed -i -E 's/^(requirepass|masterauth) .*/\1 new/; /^user default/d' /etc/redis/redis.conf && sed -i 's/^sentinel auth-pass .*/sentinel auth-pass orders new/' /etc/redis/sentinel.conf"
   done
   belay 4,6 rollback last --yes
@@ -2508,7 +2508,7 @@ case_late_rollback_beside_an_old_password_of_the_sentinels() {
 case_master_that_lacks_replicas_for_its_writes() {
   start 0
   local node
-  for node in n1 n2 n3; do redis $node config set min-replicas-to-write 1 && redis $node config rewrite; done
+  for node in n1 n2 n3; do redis $node config set min-replicas-to-write 1; redis $node config rewrite; done
   write_data
   for node in n2 n3; do on $node 'systemctl stop redis-server'; done
   eventually 30 eval '! takes_writes'

@@ -1849,6 +1849,7 @@ case_backup_of_a_log_and_no_digests() {
   start 1
   reboot_with "echo digest.enabled=false >> $config"
   client "z.create('/lock')"
+  # shellcheck disable=SC2016 # the node expands it
   on n1 'cd /var/lib/zookeeper/version-2 && for file in log.*; do cp -p "$file" "$file.bak"; done'
   client "z.delete('/lock')"
   belay 4 rolling-restart --yes
