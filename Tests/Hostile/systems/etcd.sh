@@ -2128,7 +2128,8 @@ case_one_member_restored_under_its_own_name() {
   says 'does not have the data of a majority'
   etcd "$(leader)" move-leader "$(any member list | awk -F ', ' '$3 == "n3" { print $1 }')"
   belay 5,6 replace-node n3 --with n4 --yes --override same_data --override same_hash:2 --because 'n3 is wrong'
-  says 'n4 got the data of n3'
+  # The others have not reached its revision, so they have no hash for it.
+  says 'rolled back: alike:'
   prints 3 voters
   [ "$(leader)" = n3 ] || etcd "$(leader)" move-leader "$(any member list | awk -F ', ' '$3 == "n3" { print $1 }')"
   belay 0 move-leader --to n1 --yes

@@ -1189,7 +1189,7 @@ case_recover_beside_a_member_that_has_lost_its_log() {
   on n3 "printf 9 > $data/currentEpoch; rm $data/log.*; find $data -name 'snapshot.*' ! -name snapshot.0 -delete"
   belay 4 plan recover n3 n1,n2,n4 --set without_log=true
   says 'Recover from n1'
-  belay 0,7 "${words[@]}" --yes
+  belay 0,7 "${words[@]}" --yes --set without_log=true
   says 'n3 is missing'
   never_says 'began a new cluster'
   data_is_whole
