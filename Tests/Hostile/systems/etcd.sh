@@ -2130,6 +2130,7 @@ case_one_member_restored_under_its_own_name() {
   belay 5,6 replace-node n3 --with n4 --yes --override same_data --override same_hash:2 --because 'n3 is wrong'
   # The others have not reached its revision, so they have no hash for it.
   says 'rolled back: alike:'
+  says 'tells no hash, so belay could not compare the data'
   prints 3 voters
   [ "$(leader)" = n3 ] || etcd "$(leader)" move-leader "$(any member list | awk -F ', ' '$3 == "n3" { print $1 }')"
   belay 0 move-leader --to n1 --yes

@@ -196,7 +196,7 @@ case_refusal_is_shown_once() {
   says 'Check curl_config'
   SECONDS=0
   # The edited file needs a reload, which has no undo.
-  belay 5,6 move-leader "$first" --yes --override next_leader --because test
+  belay 6 move-leader "$first" --yes --override next_leader --because test
   says 'no auth header received'
   [ $SECONDS -lt 20 ] || fail 'belay repeated the request'
   prints "$first" leader
