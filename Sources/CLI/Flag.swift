@@ -22,7 +22,7 @@ struct Flag: Equatable, Sendable {
     name: "yes", short: "y", help: "apply without asking; guards still refuse unsafe acts")
   static let override = Flag(
     name: "override", value: "GUARD", isRepeatable: true,
-    help: "override a guard, if its system allows that; needs --because")
+    help: "override a guard, or some of its checks (GUARD:CHECK,…); needs --because")
   static let because = Flag(
     name: "because", value: "TEXT",
     help: "your reason, for the journal")

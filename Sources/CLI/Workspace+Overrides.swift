@@ -20,8 +20,8 @@ extension Workspace {
     known += (system?.guardRunbooks ?? []).map { ($0.name, $0.isOverridable, $0.use.location) }
     let all = known.map(\.name)
     return try names.map { word in
-      let counted = word.wholeMatch(of: /(.+):([1-9][0-9]{0,2})/)
-      let name = counted.map { String($0.1) } ?? word
+      let listed = word.wholeMatch(of: /([^:]+):(.+)/)
+      let name = listed.map { String($0.1) } ?? word
       guard let declared = known.first(where: { $0.name == name }) else {
         if [MemberGroups.guardName, Membership.answersGuardName, Membership.listedGuardName].contains(name) {
           return GuardOverride(guardName: name, because: because)
@@ -37,7 +37,8 @@ extension Workspace {
         throw Stop(
           .refused, "the guard \"\(name)\" cannot be overridden (\(declared.location)); nothing was changed")
       }
-      return GuardOverride(guardName: name, because: because, checks: counted.flatMap { Int($0.2) })
+      let accepted = listed?.2.split(separator: ",").map(String.init)
+      return GuardOverride(guardName: name, because: because, accepted: accepted)
     }
   }
 }

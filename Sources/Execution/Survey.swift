@@ -41,10 +41,10 @@ package struct Survey: Sendable {
 
   /// Runs the runbook of a guard. Returns why it refuses, and nothing only if all its steps have passed. Under an
   /// override it goes on after a failure, because the operator has not seen the later checks.
-  func problems(in call: GuardCall, of plan: Plan) async -> [String] {
+  func problems(in call: GuardCall, of plan: Plan) async -> [FailedCheck] {
     let name = call.declared.use.value
     guard let runbook = call.declared.runbook, let observer = checker.observer else {
-      return ["belay has not loaded \(name)"]
+      return [FailedCheck(allBecause: "belay has not loaded \(name)")]
     }
     let planner = Planner(
       runbook: runbook, cluster: observer.cluster, system: observer.system,
@@ -57,11 +57,10 @@ package struct Survey: Sendable {
     survey.goesOn = plan.override(of: call.declared.name) != nil
     do {
       let checked = try await survey.plan(with: planner, PlanningFacts(observation: call.observation))
-      let reasons = checked.refusals.map(\.reason).withoutRepetitions
-      return survey.goesOn ? reasons : Array(reasons.prefix(1))
+      return checked.refusals.prefix(survey.goesOn ? .max : 1).map(FailedCheck.init)
     } catch {
       let why = (error as? DiagnosticList)?.diagnostics.first?.message ?? "\(error)"
-      return ["belay could not run \(name): \(why)"]
+      return [FailedCheck(allBecause: "belay could not run \(name): \(why)")]
     }
   }
 

@@ -29,7 +29,7 @@ import Testing
     #expect(
       try overrides(["--override", "copies", "--because", " it\n burns "])
         == [GuardOverride(guardName: "copies", because: "it burns")])
-    #expect(try overrides(["--override", "copies:3", "--because", "x"]).map(\.checks) == [3])
+    #expect(try overrides(["--override", "copies:a,b", "--because", "x"]).map(\.accepted) == [["a", "b"]])
   }
 
   @Test(

@@ -199,7 +199,8 @@ import Testing
     #expect(try await bench.start(bench.transport(), plan: plan) == .done)
   }
 
-  @Test(arguments: [nil, 2]) func anOverrideHidesNoLaterCheck(checks: Int?) async throws {
+  @Test(arguments: [(nil, false), (["first", "reader"], false), (["last", "first"], true)])
+  func anOverrideHidesNoLaterCheck(checks: [String]?, passes: Bool) async throws {
     let check = """
       summary: A check.
       inputs: { node: { type: node, help: any } }
@@ -210,13 +211,30 @@ import Testing
       """
     let bench = try bench(stop, start, check: check)
     var plan = try bench.plan()
-    plan.overrides = [GuardOverride(guardName: "next_start", because: "a test", checks: checks)]
+    plan.overrides = [GuardOverride(guardName: "next_start", because: "a test", accepted: checks)]
     let end = try await bench.start(bench.transport(), plan: plan)
-    #expect(bench.acts(on: "n2") == (checks == nil ? [] : ["stop", "start"]))
+    #expect(bench.acts(on: "n2") == (passes ? ["stop", "start"] : []))
     let summary = try bench.replay().machine.summary(exit: end, run: bench.run).happened
+    let names = checks == nil ? "first,last" : "first,reader,last"
     #expect(
-      summary.contains("no feed. To accept all of these risks, write --override next_start:2")
-        == (checks == nil))
+      summary.contains("no feed. To accept all of these risks, write --override next_start:\(names)")
+        != passes)
+  }
+
+  @Test(arguments: [nil, ["all"]]) func aGuardThatCannotRunNeedsItsOwnOverride(checks: [String]?) async throws
+  {
+    let check = """
+      summary: A check.
+      inputs: { node: { type: node, help: any } }
+      steps:
+        first: { diagnose: First, out: { sizes: "{}" } }
+        last: { diagnose: Last, at: "${node}", run: "echo ${steps.first.sizes.log}" }
+      """
+    let bench = try bench(stop, start, check: check)
+    var plan = try bench.plan()
+    plan.overrides = [GuardOverride(guardName: "next_start", because: "a test", accepted: checks)]
+    _ = try await bench.start(bench.transport(), plan: plan)
+    #expect(bench.acts(on: "n2") == (checks == nil ? [] : ["stop", "start"]))
   }
 
   @Test(arguments: [("n2", [String]()), ("n3", ["moved"])])

@@ -1,5 +1,5 @@
 runbook: galera/check-copy
-summary: Check that a full copy to a node would not block the writes, or run a scheduled event twice.
+summary: Check that a full copy to a node would replace no rows, block no writes, and not run a scheduled event twice.
 inputs:
   node: { type: node, help: the node that starts }
   empty: { type: bool, default: false, help: whether it starts without data }
@@ -11,9 +11,42 @@ steps:
     at: ${node}
     run: "[ ! -e ${node.data_dir}/grastate.dat ] || sed -n 's/^seqno: *//p' ${node.data_dir}/grastate.dat"
     out:
+      has_data: . != ""
       is_cached: |
         (if . == "" then -1 else tonumber end) as $own | [$before.members[] | select(.healthy and .arbitrator != true)]
         | $own >= 0 and (any(.cached_from != null and .cached_from <= $own + 1) or length > 0 and all(.position != null and .position <= $own))
+
+  # belay: allow lost-answer because a member that has failed since must not keep this one from starting
+  files:                                    # a table that once had another engine or a filter keeps different rows for ever
+    diagnose: Read the sizes of the tables
+    when: $steps.position.has_data == true and $steps.position.is_cached != true
+    at: ["${node}", "healthy - ${node}"]
+    max_failures: 100%
+    run: find -H ${here.data_dir}/ -ignore_readdir_race -mindepth 2 -maxdepth 2 -name '*.ibd' ! -path '*/mysql/mysql/*' ! -name '#sql*' -printf '%s %P\n'
+    parse: { lines: '^(?<value>\d+) (?<key>.+)[.]ibd$' }
+    out: { bytes: from_entries | map_values(tonumber) }
+
+  larger:
+    diagnose: Find its tables that are empty on the members
+    out:
+      tables: |
+        [$steps.files.nodes[]? | select(.node != $inputs.node.name).bytes | values] as $others
+        | [$steps.files.nodes[]? | select(.node == $inputs.node.name and $others != []).bytes // {} | to_entries[] | .key as $name
+          | ([$others[][$name]] | max) as $most | select($most != null and $most <= 131072 and .value >= 2 * $most).key | sub("/"; ".")]
+
+  measured:
+    diagnose: belay has the sizes from ${node}, and from a member that could send a copy
+    when: $steps.position.has_data == true and $steps.position.is_cached != true
+    expect: |
+      [$steps.files.nodes[]? | select(.bytes != null).node] as $read | IN($read[]; $inputs.node.name)
+      and ($read != [$inputs.node.name] or ($cluster.members | all(.name == $inputs.node.name or .arbitrator == true or (.healthy | not))))
+    otherwise: '"belay could not compare the sizes of its tables with those of a member. Check that find can read data_dir on each node"'
+
+  shared:
+    diagnose: A full copy would empty none of its tables
+    expect: $steps.larger.tables == []
+    otherwise: |
+      "By the size of the files, only \($inputs.node.name) has the rows of \($steps.larger.tables[:5] | join(", ")), and a full copy would replace them. Copy its data to a safe place, then override this guard"
 
   own_id:                                   # MariaDB enables a copied event on each server with the server_id of its creator
     diagnose: No scheduled event would run on ${node} too

@@ -22,8 +22,7 @@ steps:
     empty: ok
     max_failures: 100%
     run: |
-      copy_certificate && missing_filter || exit
-      said=$(check_copy_script 2>&1) || case $said in *' is not installed'*) echo "$${said#*misses: }" ;; esac
+      said=$(check_copy_script 2>&1) || case $said in *'misses: '*) echo "$${said#*misses: }" ;; *) fail "$said" ;; esac
     out: { wrong: 'if . == "" then null else "on \($here.name), \(.)" end' }
 
   heard:                                    # only a member that has failed may leave that question open
@@ -166,41 +165,6 @@ steps:
     run: |
       own=$(own_rows) || exit
       [ -z "$own" ] || fail "a full copy would replace rows that Galera does not replicate:" $own". Save them, and start MariaDB there by hand"
-
-  position:
-    diagnose: Check whether it may need a full copy
-    when: $before.agreed and ($before.members | all(.name != $inputs.node.name))
-    at: ${node}
-    run: "[ ! -e ${node.data_dir}/grastate.dat ] || sed -n 's/^seqno: *//p' ${node.data_dir}/grastate.dat"
-    out:
-      needs_copy: |
-        . != "" and (tonumber as $own | [$before.members[] | select(.healthy and .arbitrator != true)]
-        | $own < 0 or (any(.cached_from != null and .cached_from <= $own + 1) or all(.position != null and .position <= $own) | not))
-
-  # belay: allow lost-answer because a member that has failed since must not keep this one from starting
-  files:                                    # a table that once had another engine or a filter keeps different rows for ever
-    diagnose: Read the sizes of the tables
-    when: $steps.position.needs_copy == true
-    at: ["${node}", "healthy - ${node}"]
-    max_failures: 100%
-    run: find -H ${here.data_dir}/ -ignore_readdir_race -mindepth 2 -maxdepth 2 -name '*.ibd' ! -path '*/mysql/mysql/*' ! -name '#sql*' -printf '%s %P\n'
-    parse: { lines: '^(?<value>\d+) (?<key>.+)[.]ibd$' }
-    out: { bytes: from_entries | map_values(tonumber) }
-
-  larger:
-    diagnose: Find its tables that are empty on the members
-    out:
-      tables: |
-        [$steps.files.nodes[]? | select(.node != $inputs.node.name).bytes | values] as $others
-        | [$steps.files.nodes[]? | select(.node == $inputs.node.name and $others != []).bytes // {} | to_entries[] | .key as $name
-          | ([$others[][$name]] | max) as $most | select($most != null and $most <= 131072 and .value >= 2 * $most).key | sub("/"; ".")]
-
-  shared:
-    diagnose: A full copy would empty none of its tables
-    expect: $steps.larger.tables == [] and ($steps.position.needs_copy != true or any($steps.files.nodes[]?; .node == $inputs.node.name and .bytes != null))
-    otherwise: |
-      if $steps.larger.tables == [] then "belay could not read the sizes of its tables" else
-      "By the size of the files, only \($inputs.node.name) has the rows of \($steps.larger.tables[:5] | join(", ")), and a full copy would replace them. Copy its data to a safe place, then override this guard" end
 
   copy:
     use: galera/check-copy

@@ -15,6 +15,8 @@ steps:
     run: |
       [ "$(is_member)" != no ] || printf 'empty '
       settings >/dev/null && all=$(settings) || { echo "unknown: belay cannot read its settings"; exit; }
+      known=${node.data_dir}/mnesia/${node.rabbit_name}/cluster_nodes.config    # its log has no line about a member that has joined since
+      [ -e "$known" ] || [ ! -e "$${known%/*}/schema.DAT" ] || { echo "unknown: $known is missing"; exit; }    # only Khepri has neither
       value() { printf '%s\n' "$all" | sed -nE "s/^$1 *= *//p"; }
       is_quiet() { level=$(value "log[.](default|$1)[.]level" | grep -m 1 -vE '^(info|debug)') && echo "unknown: it has the log level $level"; }
       ! is_quiet file || exit 0
@@ -42,14 +44,13 @@ steps:
           says("Cluster minority") { split("", lost); paused = 1 }
           says("rabbit on node [^ ]+ up") { found = "no"; alone = 0; delete lost[word[4]] }
           says("rabbit on node [^ ]+ down") && !paused { lost[word[4]] = 1 } says("[*][*] Node [^ ]+ not responding") && !paused { lost[word[3]] = 1 }
-          END { for (name in lost) found = found " " name; print found }' || exit
-      known=${node.data_dir}/mnesia/${node.rabbit_name}/cluster_nodes.config    # its log has no line about a member that has joined since
+          END { for (name in lost) found = found " " name; print found == "" ? "none" : found }' || exit
       [ ! -e "$known" ] || tr -cs '[:alnum:]@._-' ' ' < "$known"
     expect: |                               # RabbitMQ logs a partition only when the sides meet again. So it must have seen a member that runs now
       startswith("empty") and $inputs.effect == "remove" or (ltrimstr("empty ") | split("\n") | map(split(" ")) as [$log, $known]
         | $log[0] == "no" and [$before.members[] | select(.answered).id | select($known == null or IN($known[]))] - $log[1:] != [])
     otherwise: |
-      (split("\n")[0] // "") | sub("^empty ?"; "") | if . == "" then "belay finds no log of \($inputs.node.name), so it could not check whether it has stopped during a partition"
+      (split("\n")[0] // "") | sub("^empty ?"; "") | if . == "none" then "belay finds no log of \($inputs.node.name), so it could not check whether it has stopped during a partition"
       elif startswith("unknown") then "belay could not check whether \($inputs.node.name) has stopped during a partition: \(ltrimstr("unknown: "))"
       else "By its log, \($inputs.node.name) has stopped during a partition, or after all members that run now" end
       + if $inputs.effect == "remove" then ". It may have queues and messages that the others do not know. To go on without them, override this guard: its data stays on its disk"

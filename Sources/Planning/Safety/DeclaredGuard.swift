@@ -27,13 +27,17 @@ package struct PlannedGuard: Codable, Hashable, Sendable {
 package struct GuardOverride: Codable, Hashable, Sendable {
   package var guardName: String
   package var because: String
-  /// How many failed checks of the guard's runbook it accepts; nil for one. A refusal shows only the first.
-  package var checks: Int?
+  /// The checks of the guard's runbook that may fail. Nil accepts one, because a refusal shows only the first.
+  package var accepted: [String]?
 
-  package init(guardName: String, because: String, checks: Int? = nil) {
+  package init(guardName: String, because: String, accepted: [String]? = nil) {
     self.guardName = guardName
     self.because = because
-    self.checks = checks
+    self.accepted = accepted
+  }
+
+  func accepts(_ checks: [String]) -> Bool {
+    accepted.map { Set(checks).isSubset(of: $0) } ?? (checks.count == 1 && checks != [FailedCheck.all])
   }
 }
 

@@ -23,6 +23,25 @@ package struct GuardCall: Sendable {
   }
 }
 
+/// Why the runbook of a guard refuses.
+package struct FailedCheck: Hashable, Sendable {
+  /// The name for a runbook that could not run, so that no check has been made.
+  static let all = "all"
+
+  var name: String
+  var reason: String
+
+  package init(_ refusal: Plan.Refusal) {
+    name = refusal.step?.rawValue ?? "members"
+    reason = refusal.reason
+  }
+
+  package init(allBecause reason: String) {
+    name = Self.all
+    self.reason = reason
+  }
+}
+
 extension Plan {
   /// The calls that are due right before an act or an undo with this effect. `start` replaces the cluster before the run.
   package func calls(
@@ -110,19 +129,23 @@ extension Plan {
     return PlannedEffect(kind: .start, node: node)
   }
 
-  /// `problems`: why steps of the guard's runbook have failed.
-  package func verdict(on call: GuardCall, problems: [String]) -> DeclaredVerdict {
+  package func verdict(on call: GuardCall, problems: [FailedCheck]) -> DeclaredVerdict {
     let name = call.declared.name
-    let list = problems.enumerated().map { "(\($0 + 1)) \($1)" }.joined(separator: " ")
+    let reasons = problems.map(\.reason).withoutRepetitions
+    let list = reasons.enumerated().map { "(\($0 + 1)) \($1)" }.joined(separator: " ")
     var verdict = DeclaredVerdict(
       guardName: name, decision: problems.isEmpty ? .allow : .refuse,
-      reason: problems.count > 1 ? list : problems.first ?? "holds", evidence: [])
-    guard problems.count > override(of: name)?.checks ?? 1 else { return overriding(verdict) }
-    verdict.reason += ". To accept all of these risks, write --override \(name):\(problems.count)"
+      reason: reasons.count > 1 ? list : reasons.first ?? "holds", evidence: [])
+    guard let override = override(of: name), !problems.isEmpty else { return verdict }
+    let checks = problems.map(\.name).withoutRepetitions
+    if override.accepts(checks) { return overriding(verdict) }
+    let all = ((override.accepted ?? []) + checks).withoutRepetitions.joined(separator: ",")
+    let risks = reasons.count > 1 ? "all of these risks" : "this risk"
+    verdict.reason += ". To accept \(risks), write --override \(name):\(all)"
     return verdict
   }
 
-  package mutating func note(_ call: GuardCall, of step: StepID, problems: [String]) {
+  package mutating func note(_ call: GuardCall, of step: StepID, problems: [FailedCheck]) {
     let verdict = verdict(on: call, problems: problems)
     note([verdict], on: call.effect, of: step)
     applyable = isApplicable

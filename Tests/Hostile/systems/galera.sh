@@ -2239,8 +2239,8 @@ case_override_that_would_hide_a_second_risk() {
   says 'deletes the binary logs'
   belay 4 restart-node n3 --yes --override next_start --because 'the logs are copied'
   says 'it would replicate from'
-  says '--override next_start:2'
-  belay 0 plan restart-node n3 --override next_start:2 --because 'both are known'
+  says '--override next_start:logs,unknown_feed'
+  belay 0 plan restart-node n3 --override next_start:logs,unknown_feed --because 'both are known'
 }
 
 case_rollback_of_a_removal_with_untried_files() {
@@ -2271,4 +2271,8 @@ case_full_copy_over_rows_of_one_member() {
   crash n3
   belay 4 restart-node n3 --yes
   says 'only n3 has the rows of lab.legacy'
+  program_fails n1 find '*.ibd*'
+  program_fails n2 find '*.ibd*'
+  belay 4 restart-node n3 --yes
+  says 'could not compare the sizes of its tables'
 }

@@ -1590,6 +1590,27 @@ case_join_after_a_member_has_stopped_during_a_partition() {
   inventory_says n4 member
   belay 4 restart-node n3 --yes
   says 'has stopped during a partition'
+  on n3 'mkdir /root/logs && mv /var/log/rabbitmq/*.log* /root/logs'
+  belay 4 restart-node n3 --yes
+  says 'belay finds no log of n3'
+  on n3 'mv /root/logs/* /var/log/rabbitmq && rm /var/lib/rabbitmq/mnesia/*/cluster_nodes.config'
+  belay 4 restart-node n3 --yes
+  says 'cluster_nodes.config is missing'
+}
+
+case_undo_of_a_join_on_a_node_with_its_own_messages() {
+  start 1
+  # In place of the join, a client reaches the node.
+  on n4 'cat > /usr/local/bin/rabbitmqctl && chmod 755 /usr/local/bin/rabbitmqctl' <<'END'
+#!/bin/sh
+case $* in *join_cluster*) ;; *) exec /usr/sbin/rabbitmqctl "$@" ;; esac
+/usr/sbin/rabbitmqctl -q start_app && /usr/sbin/rabbitmqctl -q add_vhost / && /usr/sbin/rabbitmqctl -q set_permissions guest '.*' '.*' '.*'
+python3 -c "import pika; c = pika.BlockingConnection().channel(); c.confirm_delivery(); c.queue_declare('own', durable=True); c.basic_publish('', 'own', b'1')"
+exit 1
+END
+  belay 6 add-node n4 --yes
+  says 'it serves as a cluster of its own, and has messages'
+  prints 1 on n4 "$ctl -s list_queues messages"
 }
 
 case_consumer_that_comes_as_a_removal_begins() {
