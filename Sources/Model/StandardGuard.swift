@@ -69,11 +69,13 @@ package enum StandardGuard: String, CaseIterable, Sendable {
         cuts + " == []", because: "members that run do not reach each other. Repair the network first",
         evidence: cuts + #" | join(", ")"#)
     case .restUntroubled:
+      // The target may still take writes with its own trouble. With the same one, it is no better than the others.
       let troubles =
-        others + #" | map(select(.healthy and .trouble and (.learner | not)) | "\(.name): \(.trouble)")"#
+        others
+        + #" | map(select(.healthy and .trouble and .trouble != $target.member.trouble and (.learner | not)) | "\(.name): \(.trouble)")"#
       return rule(
         on: [.stop, .remove, .wipe, .transferLeadership],
-        #"($target.member | .healthy != true or .learner or .trouble != null) or (\#(troubles)) == []"#,
+        #"($target.member | .healthy != true or .learner) or (\#(troubles)) == []"#,
         because:
           "the cluster would depend on a member that may take no writes. Repair or replace that one first",
         evidence: troubles + #" | join(", ")"#)

@@ -10,6 +10,7 @@ steps:
     for: { node: "${nodes}" }
     steps:
       unit: { use: common/check-options, with: { node: "${node}", unit: "${node.unit}", programs: chainfire-server, harmless: --config --log-level, config: "${node.config}" } }
+      starts: { use: common/check-mask, with: { node: "${node}", unit: "${node.unit}" } }
       settings: { use: common/check-toml, with: { node: "${node}" } }
       disk: { use: common/check-one-disk, with: { node: "${node}" } }
       keys: { use: common/check-keys, with: { node: "${node}" } }

@@ -16,6 +16,7 @@ steps:
     at: ${node}
     run: |
       [ -s ${node.config} ] || { echo "it has no" ${node.config} >&2; exit 1; }
+      [ -w ${node.config} ] && [ -w "$(dirname -- ${node.config})" ] || fail "belay cannot write" ${node.config}", and must set bootstrap to false there"
       sed -nE '/^ *\[node\]/,/^ *\[/p; /^ *node *=/p' ${node.config} | grep -qE '^([^#]*[ ,{])?id *= *'${node.node_id}'\b' ||
         { echo "its configuration has another ID than" ${node.node_id}". Correct node_id in the inventory" >&2; exit 1; }
 

@@ -55,7 +55,8 @@ steps:
     unreachable: later
     run: |
       systemctl disable --now ${node.unit} || exit
-      [ ! -e ${node.config} ] || sed -i -E --follow-symlinks 's/^([^#]*bootstrap *= *)true/\1false/' ${node.config}
+      [ ! -e ${node.config} ] || { grep -qE '^[^#]*bootstrap *= *true' ${node.config}; [ $? = 1 ]; } ||
+        sed -i -E --follow-symlinks 's/^([^#]*bootstrap *= *)true/\1false/' ${node.config}
     rollback: none
     because: a removed member does not start again
 

@@ -27,6 +27,9 @@ node:                       # defaults for every node; the inventory can overrid
 include: [common/machine.sh]
 before_run: |
   data_dirs() { printf '%s\n' ${here.data_dir}; }
+  case ${here.client_url} in *//${here.address}:*) ;; *//127.* | *//localhost:* | *'//[::1]'*)
+    fail "the other nodes would ask themselves at its client_url. Give that its own address in the inventory" ;;
+  esac
   tls=${here.client_tls}
   client() { chainfire-client $tls --endpoint "$@"; }                           # client URL member-list
   status() { timeout 10 chainfire-client $tls --endpoint "$1" status; }         # status URL
@@ -45,9 +48,16 @@ before_run: |
   }
   check_log() {               # with Storage=none, journalctl prints nothing and ends with 0
     space=$(systemctl show -P LogNamespace ${here.unit}) && last=$(journalctl --namespace="$space" --quiet --lines=1) || exit
-    case $(systemctl show -P StandardOutput ${here.unit}),$(systemctl show -P StandardError ${here.unit}) in null,null | null,inherit)
-      echo "its unit discards the log, so belay cannot look for a corrupted one. Set StandardOutput=journal" >&2; exit 1 ;;
+    case $(systemctl show -P StandardOutput ${here.unit}),$(systemctl show -P StandardError ${here.unit}) in null,* | *,null)
+      echo "its unit discards the log, so belay cannot look for a corrupted one. Set StandardOutput and StandardError to journal" >&2; exit 1 ;;
     esac
+    level=$(systemctl show -P SyslogLevel ${here.unit}) && most=$(systemctl show -P LogLevelMax ${here.unit}) || exit    # each line gets this level, also an error
+    kept=$(grep -hsE '^\s*MaxLevelStore *=' /etc/systemd/journald.conf /etc/systemd/journald.conf.d/*.conf | tail -n 1 | cut -d = -f 2 | tr -d ' ')
+    kept=$(printf '%s\n' 0,emerg 1,alert 2,crit 3,err 4,warning 5,notice 6,info | grep -wF -e "$${kept:-debug}" | cut -c 1)
+    for limit in $most $kept; do
+      [ "$limit" -lt 0 ] || [ "$limit" -ge "$level" ] || [ -f "/proc/$(systemctl show -P MainPID ${here.unit})/fd/1" ] ||
+        fail "the journal drops its lines, so belay cannot look for a corrupted log. Remove LogLevelMax from its unit, and MaxLevelStore from journald.conf"
+    done
     [ -n "$last" ] || [ -f "/proc/$(systemctl show -P MainPID ${here.unit})/fd/2" ] ||
       { echo "the journal is empty, so belay cannot look for a corrupted log. Set Storage=volatile in journald.conf" >&2; exit 1; }
   }
@@ -69,7 +79,7 @@ before_run: |
 wipe:
   allow: [/var/lib/chainfire]   # acts may wipe only this path
 
-data_programs: [chainfire-client, check_tls_paths, client, status, journalctl, findmnt, numfmt, nc]
+data_programs: [fail, chainfire-client, check_tls_paths, client, status, journalctl, findmnt, numfmt, nc]
 observe:
   timeout: 12s
   ask:                      # run on every member, in parallel

@@ -3,6 +3,7 @@ summary: Check that systemd would start the database on a node. belay must know 
 inputs:
   node: { type: node, help: the node that joins or starts }
   unit: { type: string, help: its systemd unit }
+  served: { type: bool, default: true, help: false if the run may still install its files }
 
 steps:
   unmasked:
@@ -16,7 +17,7 @@ steps:
 
   files:                                    # a running server does not miss them. Another unit may make those in /run
     diagnose: The files that systemd needs for the next start of ${unit} exist
-    when: ($before.nodes | any(.name == $inputs.node.name and .state == "serves")) and ($inputs.node | [.container, .pod] | all(IN(null, "")))
+    when: ($inputs.served or ($before.nodes | any(.name == $inputs.node.name and .state == "serves"))) and ($inputs.node | [.container, .pod] | all(IN(null, "")))
     at: ${node}
     # belay: allow text-may-run because the value is the unit from system.yaml
     run: |

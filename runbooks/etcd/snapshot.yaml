@@ -30,6 +30,7 @@ steps:
     run: |
       set -e
       umask 077
+      program=$(etcd_program)
       revision() { etcdctl --endpoints="$1" --dial-timeout=60s --command-timeout=60s endpoint status -w fields | grep '^"Revision"' | cut -d ' ' -f 3; }
       mkdir -p ${directory}/${run.id}.trial
       cd -P ${directory}/${run.id}.trial
@@ -47,7 +48,7 @@ steps:
       etcdctl --endpoints=${here.client_url} snapshot save snapshot.db
       set -- snapshot restore snapshot.db --data-dir data
       if type etcdutl >/dev/null 2>&1; then etcdutl "$@"; else etcdctl "$@"; fi
-      env -i PATH="$PATH" etcd --data-dir data --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 --advertise-client-urls unix://client:0 > log 2>&1 &
+      env -i PATH="$PATH" "$program" --data-dir data --listen-peer-urls unix://peer:0 --listen-client-urls unix://client:0 --advertise-client-urls unix://client:0 > log 2>&1 &
       trial=$!
       unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
       restored=$(revision unix://client:0)

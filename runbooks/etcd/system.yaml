@@ -88,22 +88,38 @@ before_run: |
         (command !~ /\/etcd ; argv/ || command ~ "[$][{]?" name "[^A-Za-z0-9_]" || name ~ /^ETCD_/ && texts[i] !~ /^[^=]*=[ \t"\047]*--?[a-z]/)) print texts[i] }' - "$@") || exit
     printf '%s\n' "$lines" | contents /dev/stdin
   )
-  etcd_program() (            # that of the unit, unless it runs a script
-    unit=$(systemctl show -P ExecStart etcd) || exit
-    printf '%s\n' "$unit" | sed -nE 's,^[{] path=(/[^ ]*/etcd) .*,\1,p' | grep . || echo etcd
+  is_text() { [ -f "$1" ] && grep -qI . "$1"; }
+  show_unit() (               # OPTIONS of systemctl show. `/etcd ; argv` then means the program itself, and no script of this name
+    shown=$(systemctl show "$@" etcd) && program=$(printf '%s\n' "$shown" | sed -nE 's,^(ExecStart=)?[{] path=(/[^ ]*/etcd) .*,\2,p') || exit
+    if is_text "$program"; then printf '%s\n' "$shown" | sed 's,/etcd ; argv,/etcd (script) ; argv,'; else printf '%s\n' "$shown"; fi
   )
-  start_script() {            # prints each text file that the command of the unit names, after those that it reads with `.`
-    command=$(systemctl show -P ExecStart etcd) || return
-    for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[[:alnum:]_./+@-]+' | cut -c 2- | sort -u); do
-      [ -f "$file" ] && grep -qI . "$file" || continue
-      for part in $(sed -nE 's,^([^#]*[;&| \t])?([.]|source) +[^/]?(/[[:alnum:]_./+@-]+).*,\3,p' -- "$file") "$file"; do
-        [ -f "$part" ] || continue
-        lines=$(sed -E 's/^[ \t]*(export|declare -x) +//' -- "$part") && printf '%s\n' "$lines" | contents /dev/stdin || return
-      done
+  named_programs() {          # TEXT: prints each executable file etcd that it names
+    for word in $(printf '%s\n' "$1" | sed 's/#.*//' | tr -cs '[:alnum:]_./+@-' '\n' | grep -xE '(/.*/)?etcd'); do
+      ! found=$(command -v "$word") || [ ! -f "$found" ] || [ ! -x "$found" ] || echo "$found"
     done
   }
+  etcd_program() (            # never a script, which may start a server whatever its arguments are
+    text=$(systemctl show -P ExecStart etcd && start_script) || exit
+    for program in $(named_programs "$(printf '%s\n' "$text" | sed 's/#.*//' | grep -oE '/[[:alnum:]_./+@-]+')") $(named_programs etcd); do is_text "$program" || { echo "$program"; exit; }; done
+    fail "belay does not find the program etcd behind the script that starts it. Name its full path there"
+  )
+  script_text() (             # FILE CALLERS: prints it after the files that it reads with `.`, and before the scripts etcd that it calls
+    case " $2 " in *" $1 "*) exit ;; esac
+    is_text "$1" || exit 0
+    lines=$(sed -E 's/^[ \t]*(export|declare -x) +//' -- "$1") && lines=$(printf '%s\n' "$lines" | contents /dev/stdin) || exit
+    for part in $(includes "$lines" | grep ^/); do script_text "$part" "$2 $1" || exit; done
+    printf '%s\n' "$lines"
+    for part in $(named_programs "$(printf '%s\n' "$lines" | grep -E '(^ *|exec .*)[^ ]*etcd( |$)')"); do script_text "$part" "$2 $1" || exit; done
+  )
+  includes() {                # TEXT: prints the word after each `.` and `source`
+    printf '%s\n' "$1" | sed 's/#.*//' | grep -oE '(^|[;&|(){=]|\b(then|else|do|if|command|builtin)|-c) *([.]|source) +[^ ;&|)]+' | sed -E "s/.* //; s/[\"']//g"
+  }
+  start_script() {            # prints each text file that the command of the unit names
+    command=$(systemctl show -P ExecStart etcd) || return
+    for file in $(printf '%s\n' "$command" | grep -oE '[= ]/[[:alnum:]_./+@-]+' | cut -c 2- | sort -u); do script_text "$file" "" || return; done
+  }
   settings() {                # [MANIFEST]: prints the variables of systemd, the unit, its files, the manifest of kubeadm, its script, and a configuration file
-    unit=$(systemctl show-environment && systemctl show -p Environment -p UnsetEnvironment -p ExecStart -p EnvironmentFiles etcd) || return
+    unit=$(systemctl show-environment && show_unit -p Environment -p UnsetEnvironment -p ExecStart -p EnvironmentFiles) || return
     own=${here.env_file}      # only a start script can read a file that the unit does not name
     case $unit in *'/etcd ; argv'*) own= ;; esac
     script=$([ -z "$own" ] || start_script) || return
@@ -116,13 +132,16 @@ before_run: |
     contents $(printf '%s\n' "$first" | sed -nE 's|^[^#]*config.file[= ][^/]?(/[[:alnum:]_./+@-]+).*|\1|Ip')
   }
   check_script() {            # belay does not run a start script, so it must not guess what that would do
-    command=$(systemctl show -P ExecStart etcd) || exit
-    case $command in '' | *'/etcd ; argv'*) return ;; esac
+    command=$(show_unit -P ExecStart) || exit
+    case $command in '' | *'/etcd ; argv'*) return ;; *'/etcd (script)'*) command= ;; esac
     text=$(printf '%s\n' "$command" && start_script) && text=$(printf '%s\n' "$text" | grep -v '^ *#') || exit
     printf '%s\n' "$text" | grep -qE "(^|[ =;'\"]|bin/|etcd[^/ ]*/)etcd([ ;'\"]|\$)" && ! printf '%s\n' "$command" | grep -qE '(exec|&&|;) +[.]/' ||
       fail "belay does not find where the unit starts etcd, so it cannot tell how. Give ExecStart the full path of the program, or of the script that calls it"
-    ! printf '%s\n' "$text" | grep -qE "(^|[;&|]|then) *([.]|source) +[\"']?([^/ \"']|/[^ ]*[\$*])" ||
+    ! includes "$text" | grep -qvxE '/[[:alnum:]_./+@-]+' ||
       fail "belay cannot tell which file its start script includes. Give that file as a full path, without a variable"
+    # These programs tell only a name, an address or a number.
+    ! printf '%s\n' "$text" | sed -E 's/#.*//; s/([$][(]|`) *(\/[a-z\/]*\/)?(hostname|ip|uname|nproc|date) *[^$`()]*[`)]//g' | grep -qE '[$<][(]|`|(^|[ ;&|(/])(eval|xargs|read|envdir) ' ||
+      fail "its start script takes settings from a program or a file, and belay cannot tell which. Write them into the script, or into an EnvironmentFile of the unit"
   }
   check_paths() {             # [MANIFEST]. `path_of` finds only a full path, or a variable such as CERT_FILE that has one
     check_script
@@ -207,7 +226,8 @@ before_run: |
     places=$(find_log 2>/dev/null && echo "$log $data/member/snap")
     set -- ${here.data_dir}/member/wal ${here.data_dir}/member/snap $places
     for place; do shift; [ ! -d "$place" ] || set -- "$@" "$place"; done
-    [ $# != 0 ] || fail "etcd runs there, but its data is gone. Replace that node first, or correct data_dir in the inventory"
+    files=$([ $# = 0 ] || find -H "$@" -maxdepth 1 -ignore_readdir_race '(' -name db -o -name '*.wal' ')' -printf '%f ') || exit
+    case $files in *db\ *.wal* | *.wal*db\ *) ;; *) false ;; esac || fail "etcd runs there, but its data is gone. Replace that node first, or correct data_dir in the inventory"
     check_room "$@"
     for place; do ! lacks_next_log "$place" || fail "etcd there could not reserve its next log file, and will exit when it needs it. Restart that member first"; done
   }
@@ -246,7 +266,7 @@ before_run: |
   }
   is_member() {               # prints yes if it has the data of a member
     [ ! -d ${here.data_dir}/member ] || { echo yes; return; }
-    all=$(settings) && command=$(systemctl show -p WorkingDirectory -p ExecStart etcd) || exit
+    all=$(settings) && command=$(show_unit -p WorkingDirectory -p ExecStart) || exit
     home=$(printf '%s\n' "$command" | sed -n 's/^WorkingDirectory=//p')
     named=$(one_per_line "$all" | sed -nE "s/^[^#]*data.dir[=: ]+[\"']?([^ \"']+).*/\\1/Ip") unclear=
     # By default, etcd keeps its data in NAME.etcd. Beside a config-file, it ignores all else.
@@ -423,8 +443,8 @@ before_run: |
     done
     case ${here.client_url} in *//${here.address}:*) ;; *//127.* | *//localhost:* | *'//[::1]'*) fail "it would tell clients a loopback address. Correct client_url in the inventory" ;; esac
     case ${here.address} in 127.*) ;; *)    # members on one machine listen only at their own loopback address
-      sockets=$(cat /proc/net/tcp) || fail "belay cannot read which ports are in use"
-      ! printf '%s\n' "$sockets" | grep -qE "^ *[0-9]+: (0100007F|00000000):$(printf %04X ${here.client_port}) 0+:0000 0A" ||
+      sockets=$(cat /proc/net/tcp*) || fail "belay cannot read which ports are in use"
+      ! printf '%s\n' "$sockets" | grep -qE "^ *[0-9]+: (0100007F|0+|0+FFFF00000100007F):$(printf %04X ${here.client_port}) 0+:0000 0A" ||
         fail "another program listens at 127.0.0.1:"${here.client_port}", where a new member listens too. Stop it, or give it another port" ;;
     esac
     check_start

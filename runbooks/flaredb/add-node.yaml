@@ -23,6 +23,16 @@ steps:
     expect: '[$steps.modes.nodes[]?.strong] | all(. == "")'
     otherwise: '"A store has \([$steps.modes.nodes[].strong] | max | split("\n") | join(", ")). Add --set consistency=strong"'
 
+  tuned:
+    diagnose: Read which settings of a store belay will not write
+    at: any(healthy)
+    empty: ok
+    run: sed -nE 's/^\s*([a-z_]+[.])*([a-z0-9_]+)\s*=\s*[^ {].*/\2/p' ${here.settings}
+    out:
+      todo: |
+        (split("\n") | unique) - ("store_id addr data_dir pd_addr log_level default cert_file key_file ca_file require_client_cert" | split(" ")) - [""]
+        | if . == [] then "" else "\($here.name) also sets \(join(", ")). Copy that to \($inputs.node.name), and restart it" end
+
   reach_pd:
     diagnose: The new node reaches PD
     needs: []

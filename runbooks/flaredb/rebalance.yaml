@@ -12,15 +12,15 @@ inputs:
 
 steps:
   up:
-    diagnose: Every store is up (if not, use restart-node or remove-node)
-    expect: $cluster.healthy
+    diagnose: Every store is up, or is leaving (if not, use restart-node or remove-node)
+    expect: $cluster.healthy or $cluster.agreed and ($cluster.members | any(.state == "Offline") and all(.healthy or .state == "Offline"))
     otherwise: '"A store is not up. Use belay restart-node or belay remove-node"'
 
   room:
     diagnose: No store is full (if one is, use add-node)
     needs: []
     out: { full: '[$cluster.members[] | select(.available * 100 < .capacity * $inputs.free) | .name]' }
-    expect: $cluster.agreed and ($cluster.members | all(.capacity > 0 and .available * 100 >= .capacity * $inputs.free))
+    expect: $cluster.agreed and ($cluster.members | all(.state == "Offline" or .capacity > 0 and .available * 100 >= .capacity * $inputs.free))
     otherwise: '"A store has less than \($inputs.free) % free, or does not report its size. Use belay add-node"'
 
   limits:

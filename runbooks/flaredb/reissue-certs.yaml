@@ -83,6 +83,7 @@ steps:
     for: { machine: pd }
     steps:
       unit: { use: common/check-dependents, with: { node: "${machine}", unit: placement-driver } }
+      starts: { use: common/check-mask, with: { node: "${machine}", unit: placement-driver } }
 
   outage:
     approve: 'These stores and PD restart at once, and do not serve meanwhile. Start now?'

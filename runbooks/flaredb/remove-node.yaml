@@ -13,6 +13,22 @@ steps:
     when: $before.members | any(.name == $inputs.node.name and .healthy)
     with: { node: "${node}" }
 
+  owner:                                    # PD lists a dead store for ever, also if its machine has got another job
+    diagnose: Read which store the node would run
+    when: $before.members | any(.name == $inputs.node.name and (.healthy | not))
+    at: ${node}
+    unreachable: skip
+    run: |
+      [ -e ${node.settings} ] || exit 0
+      text=$(cat -- ${node.settings}) || exit
+      id=$(printf '%s\n' "$text" | setting store_id) pd=$(printf '%s\n' "$text" | setting pd_addr) && pd=$${pd#*//}
+      where() { printf '%s\n' "$1"; getent ahosts "$1" | cut -d ' ' -f 1; }
+      if [ -n "$id" ] && [ "$id" != ${node.member.id} ]; then echo "store $id"
+      elif [ -n "$pd" ] && { [ "$${pd##*:}" != ${node.pd_port} ] || ! where "$${pd%:*}" | grep -qxF -e "$(where ${node.pd_address})"; }; then echo "the PD at $pd"; fi
+    out:
+      is_foreign: . != ""
+      todo: 'if . == "" then "" else "The settings of \($inputs.node.name) name \(.), so belay has left it alone. If no other cluster uses it, stop FlareDB there" end'
+
   machine: { use: flaredb/check-pd, with: { node: "${node}" } }
 
   drain:
@@ -72,6 +88,7 @@ steps:
 
   quiet:
     act: Stop and disable FlareDB on the node
+    when: $steps.owner.is_foreign != true
     at: ${node}
     unreachable: later
     run: systemctl disable --now flaredb
@@ -80,6 +97,7 @@ steps:
 
   aside:                                    # the data holds the store ID: FlareDB would not start with a new ID
     act: Set its data aside
+    when: $steps.owner.is_foreign != true
     at: ${node}
     unreachable: later
     timeout: 1h                             # data on its own disk must be copied

@@ -65,6 +65,7 @@ before_run: |
     [ "$shown" = "$(openssl x509 -in ${here.certs}/placement-driver.crt)" ] || { echo "it shows another one" >&2; exit 1; }
   }
   check_pd_settings() {
+    systemctl is-active --quiet placement-driver || fail "the unit placement-driver is not active, so belay could not restart the PD that answers. Let systemd run it"
     since=$(TZ=UTC systemctl show -P ActiveEnterTimestamp placement-driver) && command=$(systemctl show -P ExecStart placement-driver) || exit
     for file in $(printf '%s\n' "$command" | grep -oE '/[^ =]+[.]toml'); do
       [ "$(stat -Lc %Z -- "$file")" -le "$(date -d "$since" +%s)" ] ||

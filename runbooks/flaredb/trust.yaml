@@ -107,6 +107,7 @@ steps:
     for: { machine: pd }
     steps:
       unit: { use: common/check-dependents, with: { node: "${machine}", unit: placement-driver } }
+      starts: { use: common/check-mask, with: { node: "${machine}", unit: placement-driver } }
 
   stop_pd:
     act: Stop PD

@@ -15,7 +15,7 @@ steps:
       [ "$(setting ${node.config_file} cluster-enabled)" = yes ] || fail "write cluster-enabled yes into" ${node.config_file}
       case $(systemctl show -P ActiveState ${node.service}) in inactive | failed) ;; *) fail "Redis is already running" ;; esac
       ! connects ${node.address} ${node.port} 1 || fail "a server runs on its port, outside the unit" ${node.service}
-      check_data_dir
+      check_data_dir && check_list_lasts ${node.data_dir}
       cd ${node.data_dir} && files=$(data_files) || exit
       [ -z "$files" ] || fail "set these files in" ${node.data_dir} "aside first:" $files
 
@@ -65,6 +65,11 @@ steps:
       | any(.own and .alone) or all(.alone and .had | not)
     otherwise: |
       "Redis would move it to a master whose replica has failed. Repair or replace \([$before.members[] | select(.failed).name] | join(", ")) first"
+
+  others_stay:                              # without `beside`, a master that has no replica gets it
+    use: redis-cluster/check-stays
+    when: $inputs.role == "replica" and $inputs.beside != null
+    with: { beside: "${beside}" }
 
   login:                                    # while it could not follow, Redis might take another replica from that shard
     diagnose: It has the password of that master
@@ -169,6 +174,14 @@ steps:
       todo: |
         [$cluster.members | group_by(.shard)[] | select(length == 1)[] | select(.leads).name]
         | if . == [] then "" else "\(join(", ")) has no replica. Add one, or Redis may move a replica there from a shard that has two" end
+
+  placed:
+    verify: It is in the shard that the plan names
+    when: $inputs.role == "replica"
+    expect: '[$cluster.members[] | select(.name == $inputs.node.name or .id == $steps.shard.id).shard] | length == 2 and .[0] == .[1]'
+    otherwise: '"Redis has moved \($inputs.node.name) to a master without a replica. Give that master one first, or set cluster-allow-replica-migration to no on \($inputs.node.name)"'
+    within: 10s
+    steady: 2
 
   allow:
     act: Allow it to take over

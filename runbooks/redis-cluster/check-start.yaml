@@ -12,7 +12,7 @@ steps:
     run: |
       enabled=$(setting ${node.config_file} cluster-enabled) && list=$(setting ${node.config_file} cluster-config-file) || exit
       [ "$enabled" = yes ] || fail "it would start outside the cluster. Write cluster-enabled yes into" ${node.config_file}
-      directory=$(data_directory) && cd "$directory" || exit
+      directory=$(data_directory) && cd "$directory" && check_list_lasts "$directory" || exit
       grep -qs myself "$${list:-nodes.conf}" || fail "it would start outside the cluster: $PWD has no $${list:-nodes.conf}. Mount its disk, or correct dir in" ${node.config_file}
       # A master that starts from old files makes its replicas copy them.
       id=$(awk '$3 ~ /myself,master/ && NF > 8 { print $1 }' "$${list:-nodes.conf}")

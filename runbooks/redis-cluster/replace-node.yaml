@@ -16,14 +16,6 @@ steps:
     otherwise: |
       [$before.members[] | select(.lacks_replicas == true).name][0] as $master
       | "\($master) refuses writes until it has another replica. Use belay add-node \($inputs.new.name) --set beside=\($master), and then belay remove-node \($inputs.old.name)"
-  stays:                                    # otherwise a rollback would take the only replica that this shard has left
-    diagnose: Redis would move no replica of its shard away
-    expect: |                               # add-node names a member that has failed
-      $inputs.old.member as $old | [$before.members[] | select(.healthy and .shard_slots != "")] | group_by(.shard)
-      | $old.healthy != true or ($before.members | any(.failed)) or all(.[0].shard != $old.shard or all(.movable | not)) or all(length > 1)
-    otherwise: |
-      [[$before.members[] | select(.healthy and .shard_slots != "")] | group_by(.shard)[] | select(length == 1)[].name] | join(", ")
-      | "\(.) has no replica, so Redis may move one there from the shard of \($inputs.old.name). Add one first, or set cluster-allow-replica-migration to no in that shard"
   join:
     use: redis-cluster/add-node
     with: { node: "${new}", beside: "${old}" }

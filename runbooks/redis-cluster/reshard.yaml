@@ -144,6 +144,11 @@ steps:
         when: $before.members | any(.name == $inputs.copy.name and .answered and .shard == $inputs.from.member.shard)
         with: { node: "${copy}", beside: "${to}" }
 
+  others_stay:
+    use: redis-cluster/check-stays
+    when: $before.members | any(.id == $inputs.from.member.shard and .claims == $inputs.slots)
+    with: { beside: "${to}", without: "${from}" }
+
   chain:
     diagnose: Without slots, no node of the first shard would follow a replica
     when: $inputs.slots == $steps.shards.owned
@@ -153,11 +158,11 @@ steps:
       + "Run CONFIG SET cluster-allow-replica-migration yes there for this move"
 
   login:
-    diagnose: Without slots, the first shard could follow the second
+    diagnose: Without slots, the first shard could follow the second, and has its users
     when: $inputs.slots == $steps.shards.owned
     at: members
     # belay: allow text-may-run because the value is an address from the observation
-    run: (would_follow ${steps.masters.to}) 2>&1 && echo ok || true
+    run: (would_follow ${steps.masters.to} && same_users ${steps.masters.to}) 2>&1 && echo ok || true
     expect: . == "ok" or $here.member.shard != $steps.shards.from
     otherwise: .
 

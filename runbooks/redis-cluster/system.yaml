@@ -48,6 +48,13 @@ before_run: |
     directory=$(redis config get dir 2>&1) && directory=$(echo "$directory" | sed 1d) || directory=$(data_directory) || exit
     [ "$(realpath -m -- "$directory")" = "$(realpath -m -- ${here.data_dir})" ] || fail "Redis keeps its data in '$directory'. Set data_dir in the inventory"
   }
+  check_list_lasts() {        # DIRECTORY of the data
+    name=$(setting ${here.config_file} cluster-config-file) || exit
+    case $name in /*) ;; *) name=$1/$${name:-nodes.conf} ;; esac
+    case $(realpath -m -- "$name") in /run/* | /dev/shm/* | /tmp/* | /var/tmp/*)
+      fail "systemd may delete $name when Redis stops, and it would start outside the cluster. Copy that file to a disk, and correct dir or cluster-config-file" ;;
+    esac
+  }
   can_save_list() (           # a server writes its list of nodes after each change, and exits if that fails
     process=$(systemctl show -P MainPID ${here.service}) && file=$(setting ${here.config_file} cluster-config-file) || exit
     if [ "$process" = 0 ]; then
@@ -378,6 +385,11 @@ guards:                       # `stop` includes `restart`
     require: $cluster.members | all(.answered or .joining or .failed or .leads != true or .health == "unhealthy")
     because: belay could not check whether a master has a half-moved slot
     evidence: '[$cluster.members[] | select(.leads and (.answered | not)) | .name] | join(", ")'
+  replicas_known:             # Redis may move it to another shard, and it exits if it cannot save the change
+    on: [stop, remove, wipe, join, transfer-leadership]
+    require: $cluster.members | all(.name == $target.name or .answered or .joining or .failed or .leads or .health == "unhealthy")
+    because: belay could not check what this change would do to a replica that may run. See belay status
+    evidence: '[$cluster.members[] | select(.name != $target.name and .health == "unknown" and (.leads | not)) | .name] | join(", ")'
   heir:
     on: transfer-leadership
     require: |

@@ -108,7 +108,10 @@ extension Scope {
     return switch place {
     case .node(let name): name
     case .leader: membership?.leader?.node
-    case .anyOf(let names): names.first { membership?.member(of: $0)?.health == .healthy } ?? names.first
+    case .anyOf(let names):
+      // A learner answers only some questions.
+      names.first { membership?.member(of: $0).map { $0.health == .healthy && $0.isVoter } == true }
+        ?? names.first { membership?.member(of: $0)?.health == .healthy } ?? names.first
     case .belay: nil
     }
   }

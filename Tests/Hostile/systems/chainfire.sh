@@ -793,3 +793,36 @@ case_file_of_root_in_the_data() {
   says 'belay cannot list /var/lib/chainfire'
   takes_writes
 }
+
+case_two_troubles_a_filtered_log_and_a_loopback_address() {
+  start 0
+  on n1 'echo x > /var/lib/chainfire/LOG.old.1'
+  on n2 'chmod u-w /var/lib/chainfire'
+  belay 4 plan remove-node n1
+  says 'may take no writes'
+  on n1 'rm /var/lib/chainfire/LOG.old.1'
+  on n2 'chmod u+w /var/lib/chainfire'
+  belay 0 status
+  local line
+  for line in LogLevelMax=notice $'StandardOutput=null\nStandardError=journal'; do
+    drop_in n1 log "$line"
+    belay 4 status
+    says 'cannot look for a corrupted'
+  done
+  drop_in n1 log LogLevelMax=info
+  belay 0 status
+  on n1 'mount -o bind,ro /etc/centra-cloud /etc/centra-cloud'
+  belay 4 rejoin n1 --yes
+  says 'belay cannot write'
+  on n1 'umount /etc/centra-cloud && standin fault own-cluster behind'
+  eventually 30 eval 'client n1 status | grep -x "leader: 1" && client n2 status | grep -x "leader: [23]"'
+  drop_in n2 variables EnvironmentFile=/etc/default/absent
+  belay 4 split-brain n3 --set 'losers=n1,n2' --confirm 'discard what only n1,n2 have written and keep n3' --yes
+  says 'its unit needs /etc/default/absent'
+  drop_in n2 variables
+  sed -i -E 's|vars: [{]|&"client_url":"http://127.0.0.1:2379",|' "$BELAY_INVENTORY"
+  recover_all
+  belay 4 "${words[@]}" --yes
+  says 'would ask themselves'
+  prints 3 member_count
+}

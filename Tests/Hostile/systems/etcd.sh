@@ -2345,7 +2345,7 @@ case_recover_with_a_learner_record_that_nobody_named() {
 
 case_spare_with_an_older_version() {
   start 1
-  on n4 "mkdir /opt/old && printf '#!/bin/sh\necho etcd Version: 3.3.27\n' > /opt/old/etcd && chmod +x /opt/old/etcd"
+  on n4 "mkdir /opt/old && LC_ALL=C sed 's/3[.]4[.]23/3.3.27/g' /usr/bin/etcd > /opt/old/etcd && chmod +x /opt/old/etcd"
   drop_in n4 own ExecStart= ExecStart=/opt/old/etcd
   belay 4 add-node n4 --yes
   says 'It has etcd 3.3.27, which cannot join'
@@ -2817,4 +2817,69 @@ case_ports_and_open_files_that_cannot_be_read() {
   recover_all
   belay 4,6,7 "${words[@]}" --yes
   says 'finds no etcd process'
+}
+
+# shellcheck disable=SC2016 # the scripts have variables
+case_wrappers_and_nested_includes() {
+  start 1
+  script() { printf '%s\n' '#!/bin/sh' "${@:2}" | on "$1" 'mkdir -p /opt/etcd && cat > /opt/etcd/etcd && chmod 755 /opt/etcd/etcd'; }
+  local node
+  for node in n1 n4; do
+    script $node 'HOST=$(hostname -f)' 'exec /usr/bin/etcd'
+    drop_in $node own ExecStart= ExecStart=/opt/etcd/etcd
+  done
+  belay 0 plan restart-node n1
+  belay 0 plan add-node n4
+  on n4 '! pgrep -x etcd'
+  script n1 'exec /usr/bin/etcd --quota-backend-bytes=1000 "$@"'
+  belay 4 restart-node n1 --yes
+  says 'with a quota of 1000'
+  on n1 'echo ". /etc/inner" > /etc/outer && echo export ETCD_FORCE_NEW_CLUSTER=true > /etc/inner'
+  script n1 '. /etc/outer' 'exec /usr/bin/etcd'
+  belay 4 restart-node n1 --yes
+  says 'would remove all other members'
+  script n1 'for file in /etc/inn*; do . "$file"; done' 'exec /usr/bin/etcd'
+  belay 4 restart-node n1 --yes
+  says 'which file its start script includes'
+  script n1 'exec env $(cut -c 8- /etc/inner) /usr/bin/etcd'
+  belay 4 restart-node n1 --yes
+  says 'takes settings from a program or a file'
+  prints 3 voters
+}
+
+case_ignored_variables_a_gateway_and_a_deleted_log() {
+  start 1
+  local node
+  for node in n1 n2 n3; do
+    on $node 'echo "data-dir: /var/lib/etcd/default" > /etc/etcd.yml && echo ETCD_AUTO_COMPACTION_RETENTION=5s >> /etc/default/etcd'
+    drop_in $node own ExecStart= 'ExecStart=/usr/bin/etcd --config-file /etc/etcd.yml'
+  done
+  on n4 'echo ETCD_AUTO_COMPACTION_RETENTION=5s >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'Only n4 has ETCD_AUTO_COMPACTION_RETENTION=5s'
+  on n4 "systemd-run etcd gateway start --listen-addr=0.0.0.0:2379 --endpoints=$(address n1):2379"
+  eventually 10 on n4 'nc -z 127.0.0.1 2379'
+  belay 4 add-node n4 --yes
+  says 'another program listens'
+  on n2 'rm /var/lib/etcd/default/member/wal/*.wal'
+  belay 4 remove-node n1 --yes
+  says 'its data is gone'
+  prints 3 voters
+}
+
+case_learner_that_comes_first() {
+  lab 4 0
+  write_data
+  belay 0 remove-node n1 --yes
+  inventory_says n1 spare
+  killed_after 'ok  *start' add-node n1 --yes
+  belay 0 unlock lab --because killed --confirm "take lab from run $(basename -s .jsonl "$(printf '%s\n' "$BELAY_HOME"/runs/*.jsonl | tail -n 1)")"
+  inventory_says n1 member
+  prints 3 voters
+  export BELAY_HOME=$scratch/second
+  belay 0 run etcd/snapshot --yes
+  local node
+  node=$(follower)
+  on "$node" 'systemctl stop etcd'
+  belay 0 restart-node "$node" --yes
 }

@@ -679,3 +679,30 @@ case_rollback_keeps_a_new_authority() {
   belay 0 rollback last --yes
   cmp ca.key new.undone-*/ca.key
 }
+
+case_pd_that_belay_could_not_restart() {
+  STANDIN_PROFILE=documented-tls start 0
+  on n1 'cat /etc/centra-cloud/certs/ca.crt' > ca.crt
+  service=placement-driver drop_in n1 variables EnvironmentFile=/etc/default/absent
+  belay 4 run flaredb/trust --set "authorities=$PWD/ca.crt" --yes
+  says 'its unit needs /etc/default/absent'
+  service=placement-driver drop_in n1 variables
+  on n1 'systemctl stop placement-driver && systemd-run placement-driver --config /etc/centra-cloud/placement-driver.toml'
+  eventually 60 "$program" status
+  belay 4 run flaredb/trust --set "authorities=$PWD/ca.crt" --yes
+  says 'placement-driver is not active'
+}
+
+case_removal_of_a_dead_store_whose_machine_has_another_job() {
+  lab 4 0
+  on n4 'systemctl stop flaredb && sed -i "s/^store_id.*/store_id = 41/" /etc/centra-cloud/flaredb.toml'
+  eventually 60 prints 3 member_count
+  on n1 "curl -q -fsS -X POST -d '{\"max-snapshot-count\": 0}' $(address n1):2379/pd/api/v1/config/schedule"
+  belay 7 remove-node n4 --yes --set stalled=5s
+  local run
+  run=$(grep -oE '[0-9]{8}-[0-9]{6}-[a-z0-9]{4}' <<<"$said" | head -n 1)
+  BELAY_HOME=$scratch/second belay 0 rebalance --yes
+  belay 0 resume "$run"
+  says 'name store 41, so belay has left it alone'
+  on n4 'systemctl is-enabled flaredb && ls /var/lib/flaredb | grep .'
+}

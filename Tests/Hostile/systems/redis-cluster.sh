@@ -2234,3 +2234,35 @@ case_replica_that_lost_its_link_early_or_its_list() {
   belay 4,10 diagnose lab
   says 'run CLUSTER FORGET'
 }
+
+case_new_replica_that_would_push_the_old_one_away() {
+  start 1
+  on n2 "systemctl stop $service"
+  eventually 30 prints master role n5
+  belay 0 remove-node n2 --yes
+  inventory_says n2 spare
+  belay 4 add-node n7 --set beside=n1 --yes
+  says 'n5 has no replica, so Redis may move one there'
+  never_migrate n4
+  # Redis lets only the replica with the lowest ID move.
+  on n7 "cd /var/lib/redis && printf '%s\n' '#!/bin/sh' 'printf \"%040d :0@0 myself,master - 0 0 0 connected\nvars currentEpoch 0 lastVoteEpoch 0\n\" 1 > /var/lib/redis/nodes.conf' > /etc/first && chmod 755 /etc/first"
+  drop_in n7 first NoExecPaths= ExecStartPre=/etc/first
+  redis n1 config set rdb-key-save-delay 12000
+  belay 5 add-node n7 --set beside=n1 --yes
+  says 'Redis has moved n7 to a master without a replica'
+  prints "$(address n1)" eval 'redis n4 role | sed -n 2p'
+}
+
+case_replica_without_ssh_and_a_list_that_the_stop_deletes() {
+  start 0
+  on n5 'systemctl stop ssh'
+  belay 4 remove-node n6 --yes
+  says replicas_known
+  belay 4 move-leader n1 --yes
+  says replicas_known
+  on n5 'systemctl start ssh'
+  on n4 'cp -p /var/lib/redis/nodes.conf /run/redis && echo cluster-config-file /var/run/redis/nodes.conf >> /etc/redis/redis.conf'
+  belay 4 restart-node n4 --yes
+  says 'systemd may delete /var/run/redis/nodes.conf'
+  prints 6 member_count
+}
