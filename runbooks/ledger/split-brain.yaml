@@ -52,6 +52,9 @@ steps:
     each: { peer: "${others} - ${lost}" }
     empty: ok
     run: |
+      case ${peer.metrics_url} in *//${peer.address}:*) ;; *//127.* | *//localhost:* | *'//[::1]'*)
+        fail "it would compare its data with itself. Give the metrics_url of" ${peer.name} "its own address in the inventory" ;;
+      esac
       curl -s ${peer.metrics_url} && curl -s ${survivor.metrics_url} ||     # last, as its index may still grow
         { echo "cannot compare the data of ${survivor.name} and ${peer.name}: start ledger there first. If it cannot start, switch its machine off, and add --set lost=${peer.name}" >&2; exit 1; }
     parse: prometheus

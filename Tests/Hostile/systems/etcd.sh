@@ -2127,7 +2127,7 @@ case_one_member_restored_under_its_own_name() {
   belay 4 move-leader --to n3 --yes
   says 'does not have the data of a majority'
   etcd "$(leader)" move-leader "$(any member list | awk -F ', ' '$3 == "n3" { print $1 }')"
-  belay 5,6 replace-node n3 --with n4 --yes --override same_data --override same_hash:2 --because 'n3 is wrong'
+  belay 5,6 replace-node n3 --with n4 --yes --override same_data --override same_hash:same,reached --because 'n3 is wrong'
   # The others have not reached its revision, so they have no hash for it.
   says 'rolled back: alike:'
   says 'tells no hash, so belay could not compare the data'

@@ -513,7 +513,7 @@ case_replica_that_sentinel_cannot_promote() {
   eventually 30 prints 3 member_count
   belay 4 move-leader --to n3 --yes
   says 'other rename-command lines'
-  belay 5 move-leader --to n3 --yes --override next_leader:3 --because 'a test'
+  belay 5 move-leader --to n3 --yes --override next_leader:server.commands.same,server.running,followers --because 'a test'
   says 'could not promote'
   prints n1 leader
 }

@@ -599,7 +599,7 @@ case_deleted_transaction_logs() {
   on "$node" 'find /var/lib/zookeeper* -name "log.*" | sort | head -n 1 | xargs rm'
   belay 4 restart-node "$node" --yes
   says 'a transaction log is missing'
-  belay 6,7 restart-node "$node" --yes --override next_start:2 --because test --set patience=20s
+  belay 6,7 restart-node "$node" --yes --override next_start:data,readable.whole --because test --set patience=20s
   belay 4 status
   says 'other data than the leader'
   belay 4 remove-node "$(leader)" --yes
