@@ -22,7 +22,12 @@ steps:
     # belay: allow text-may-run because the value is the unit from system.yaml
     run: |
       [ -d /run/systemd/system ] || exit 0
-      all=$(systemctl show -p EnvironmentFiles -p ExecStartPre -p ExecStart -p ExecStartPost -p RootDirectory -p RootImage -p BindPaths -p BindReadOnlyPaths -- ${unit}) || exit
+      all=$(systemctl show -p EnvironmentFiles -p ExecStartPre -p ExecStart -p ExecStartPost -p RootDirectory -p RootImage -p BindPaths -p BindReadOnlyPaths -p ExecSearchPath -- ${unit}) || exit
+      for name in $(printf '%s\n' "$all" | sed -nE 's,^ExecStart(Pre|Post)?=[{] path=([[:alnum:]_.+-]+) ;.*,\2,p'); do    # systemd looks it up
+        places=$(printf '%s\n' "$all" | sed -n 's/^ExecSearchPath=//p' | tr : ' ' | grep . || echo /usr/local/sbin /usr/local/bin /usr/sbin /usr/bin /sbin /bin)
+        found=$(for place in $places; do find -L "$place/$name" -maxdepth 0 -type f -perm /111 2>/dev/null; done | head -n 1)
+        all=$(printf '%s\n' "$all" | sed "s,path=$name ;,path=$${found:-/usr/local/bin/$name} ;,")
+      done
       programs='s,^ExecStart(Pre|Post)?=[{] path=(/[^ ]+) ;.* ignore_errors=no ;.*,\2,p'
       ! printf '%s\n' "$all" | grep -qE '^(Root|Bind)[A-Za-z]+=.' || programs=
       printf '%s\n' "$all" | sed -nE -e 's,^EnvironmentFiles=(/[^*?]+) [(]ignore_errors=no[)]$,\1,p' -e "$programs" | while read -r file; do

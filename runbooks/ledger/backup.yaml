@@ -17,6 +17,14 @@ steps:
     at: ${node}
     run: '[ -z "$container$pod" ] && systemctl is-active --quiet ledger || { echo "belay backs up only a member that the unit ledger runs itself" >&2; exit 1; }'
 
+  membership:
+    diagnose: The file to leave out exists
+    when: $inputs.without != ""
+    at: ${node}
+    run: |
+      case /${without}/ in *//* | */./* | */../*) false ;; *) [ -e ${node.data_dir}/${without} ] ;; esac ||
+        fail "there is no" ${without} "in" ${node.data_dir}". Give without as a path from that directory, such as raft.json"
+
   current: { use: common/check-current, with: { node: "${node}" } }
 
   safe: { use: common/check-backup, with: { node: "${node}", unit: ledger, to: "${node.backup_dir}", data: "${node.data_dir}" } }

@@ -24,11 +24,14 @@ before_run: |
   rpc() { timeout 30 $${pod:+kubectl exec $pod --} grpcurl -plaintext $${schema:+-protoset $schema} "$@"; }
   metrics() { timeout "$${1:-30}" $${pod:+kubectl exec $pod --} curl -s ${here.metrics_url}; }
   failing_writes() {        # a few errors may be those of clients
-    count() { metrics 3 | awk '/^[a-z_]*ledger_writes_total/ { all += $NF; if (/status="error"/) bad += $NF } END { printf "%.0f %.0f", bad, all }'; }
-    set -- $(count)
+    count() {
+      all=$(metrics 6) && [ -n "$all" ] || fail "it shows no metrics, so belay cannot tell whether its writes fail. Check metrics_port in the inventory"
+      printf '%s\n' "$all" | awk '/^[a-z_]*ledger_writes_total/ { all += $NF; if (/status="error"/) bad += $NF } END { printf "%.0f %.0f", bad, all }'
+    }
+    first=$(count) && set -- $first || exit
     [ "$1" != 0 ] || return 0
     # belay: allow fixed-sleep because it takes two readings to see whether a counter grows
-    sleep 1 && set -- "$@" $(count) && set -- $(($3 - $1)) $(($4 - $2))
+    sleep 1 && second=$(count) && set -- $first $second && set -- $(($3 - $1)) $(($4 - $2)) || exit
     [ "$1" -lt 3 ] || [ $(($1 * 4)) -lt "$2" ] || echo "$1 of its last $2 writes have failed"
   }
   log() {                   # TIME, until now
@@ -122,7 +125,9 @@ before_run: |
     peers=$(printf '%s\n' "$all" | sed -nE 's,.*--peers[= ](/[^ ;]+).*,\1,p' | tail -n 1)
     [ -n "$peers" ] || return 0
     [ -s "$peers" ] || fail "It may not start without $peers, which its unit names with --peers"
-    [ "$(tr -dc '{' < "$peers" | wc -c)" = "$(tr -dc '}' < "$peers" | wc -c)" ] || fail "It may not start, because $peers is cut off. Copy that file from another member"
+    shape=$(tr -d '\n' < "$peers" | sed -E 's/"([^"\\]|\\.)*"/s/g; s/true|false|null|-?[0-9]+/v/g; s/[[:space:]]//g; :again
+      s/\[([sv](,[sv])*)?\]|[{](s:[sv](,s:[sv])*)?[}]/v/g; t again') || exit
+    [ "$shape" = v ] || fail "It may not start, because $peers is cut off, or is no JSON. Copy that file from another member"
   }
   check_data_dir() {        # under systemd. Sets `all` to the command and the environment of the unit
     files=$(systemctl show -P EnvironmentFiles ledger) && all=$(systemctl show-environment && systemctl show -P Environment ledger &&

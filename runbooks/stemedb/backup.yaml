@@ -20,6 +20,14 @@ steps:
     within: 10s
     every: 1s
 
+  lag:                                      # members that copy nothing can have equal counts
+    diagnose: No member reports that ${node} is 5 s behind
+    expect: |
+      [$cluster.members[] | .name as $from | .lags[]? | select(.of | if . == [] then $from == $inputs.node.name else index("\($inputs.node.node_id)") end).seconds | numbers] | all(. < 5)
+    otherwise: '"\($inputs.node.name) is behind, so its backup would lack assertions. See belay diagnose"'
+    within: 10s
+    every: 1s
+
   safe: { use: common/check-backup, with: { node: "${node}", unit: "${node.service}", to: "${node.backup_dir}", data: "${node.data_dir}", only: "db,wal" } }
 
   room: { use: common/check-room, with: { node: "${node}", data: "${node.data_dir}", to: "${node.backup_dir}" } }
@@ -40,8 +48,10 @@ steps:
 
   serves:
     verify: It serves again, and every member sees it
-    expect: $cluster.agreed and ($cluster.members | any(.name == $inputs.node.name) and all(.healthy and .whole))
-    otherwise: '"\($inputs.node.name) does not serve, or a member does not see all others"'
+    expect: |                               # a rollback cannot help another member that has failed meanwhile
+      $cluster.agreed and ($cluster.members | any(.name == $inputs.node.name and .healthy and .quorum)
+        and all(.health == "unhealthy" or .healthy and .sees["\($inputs.node.node_id)"] == "UP"))
+    otherwise: '"\($inputs.node.name) does not serve with a quorum, or a member does not see it"'
     within: ${patience}
     every: 1s
     steady: 2

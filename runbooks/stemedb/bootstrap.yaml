@@ -27,6 +27,12 @@ steps:
     needs: []
     out: { list: '[$inputs.second, $inputs.third] | map("\(.address):\(.gossip_port)")', id: $inputs.first.node_id | tostring, factor: $inputs.first.factor | tonumber }
 
+  ports:
+    diagnose: The first node has the ports of a member free
+    needs: [alone]
+    at: ${first}
+    run: check_ports ${first.gateway_port} ${first.rpc_port}
+
   safe: { use: common/check-backup, with: { node: "${first}", unit: "${first.service}", to: "${first.backup_dir}", data: "${first.data_dir}", only: "db,wal" } }
 
   room: { use: common/check-room, with: { node: "${first}", data: "${first.data_dir}", to: "${first.backup_dir}" } }

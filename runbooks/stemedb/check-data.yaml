@@ -80,6 +80,8 @@ steps:
     at: ${node}
     run: |
       curl -fsS --max-time 10 -H 'Content-Type: application/json' \
-        -d '{"concept_path": "test/belay", "lens": "recency"}' ${node.query_url} | grep -F -- ${run.id}
+        -d '{"concept_path": "test/belay", "lens": "recency"}' ${node.query_url}
+    expect: contains($run.id)
+    otherwise: '"The test assertion has not reached \($inputs.node.name). See belay diagnose"'
     within: 30s
     every: 1s

@@ -248,7 +248,7 @@ findings:
   dead_seed:
     severity: warning
     when: |
-      [$cluster.members[].gossip | values] as $living | ([$cluster.members[] | select(.gossip == null)] | length == 0) as $whole
+      [$cluster.members[].gossip | values] as $living | ($cluster.agreed and ($cluster.members | all(.gossip != null))) as $whole
       | [$steps.seeds.nodes[] | select(.ok and $whole) | .node as $node | .named[] | select(IN($living[]) | not) | {node: $node, seed: .}]
     means: ${it.node} has the seed ${it.seed}, which is not a member
     evidence: '"cluster.seeds of \($it.node)"'

@@ -64,10 +64,10 @@ steps:
       files=$(systemctl show -P EnvironmentFiles -- ${here.service}) && own=$(systemctl show -P Environment -- ${here.service}) || exit
       for file in $(printf '%s\n' "$files" | sed -n 's/ (ignore_errors=.*)//p'); do
         [ -s "$file" ] || continue
-        echo "$file" && names=$(sed -nE 's/^\s*([A-Z_][A-Z0-9_]*)=.*/\1/p' -- "$file") || exit
+        echo "$file" && names=$(sed -nE 's/^\s*([A-Za-z_][A-Za-z0-9_]*)=.*/\1/p' -- "$file") || exit
         for name in $names; do echo "$file:$name"; done
       done
-      printf '%s\n' "$own" | grep -oE '(^| )"?[A-Z_][A-Z0-9_]*=' | tr -d '" ='
+      printf '%s\n' "$own" | grep -oE '(^| )"?[A-Za-z_][A-Za-z0-9_]*=' | tr -d '" ='
     out: { names: split("\n") }
 
   lacking:                                  # a node without a unit gets that of a member, but not its files

@@ -80,9 +80,7 @@ steps:
     at: ${node}
     run: |
       ! systemctl is-active --quiet ${node.service} || { echo "StemeDB is already running" >&2; exit 1; }
-      for port in ${node.api_port} ${node.gateway_port} ${node.rpc_port}; do
-        ! connects ${node.address} "$port" 2 || { echo "another program listens on its port $port" >&2; exit 1; }
-      done
+      check_ports ${node.api_port} ${node.gateway_port} ${node.rpc_port}
       for directory in ${node.data_dir}/db ${node.data_dir}/wal; do
         [ -z "$(ls -A -I lost+found -- "$directory" 2>/dev/null)" ] || { echo "there is data in $directory. Move it away, and give the node a node_id that was never used" >&2; exit 1; }
       done

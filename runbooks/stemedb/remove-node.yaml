@@ -34,6 +34,15 @@ steps:
     rollback: none
     because: its shards have moved; `belay add-node` makes it a new member
 
+  noted:                                    # the member that got the order may fail
+    act: Note its drain on the other members, for the guard `one_drains`
+    at: healthy - ${node}
+    empty: ok
+    run: note_drain ${node.node_id}
+    idempotent: true
+    rollback: none
+    because: it goes on draining
+
   begun:                                    # queries get a duration as text
     diagnose: Compute the deadline for the drain
     out:

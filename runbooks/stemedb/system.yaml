@@ -82,6 +82,11 @@ before_run: |
     probe_as ${here.service}
     connects "$2" "$3" || fail "it cannot replicate with $1 ($2:$3), so writes may exist on one member only. Check the firewall"
   }
+  check_ports() {           # TCP PORTS that it will need, beside the one for gossip
+    for port; do ! connects ${here.address} "$port" 2 || fail "another program listens on its port $port"; done
+    sockets=$(ss -Hlun "sport = :"${here.gossip_port}) || exit
+    [ -z "$sockets" ] || fail "another program listens on its UDP port" ${here.gossip_port}
+  }
   copy_to() { post -f -d "{\"target_nodes\": [\"$1\"], \"force\": true}" ${here.sync_url}; }    # ID
   listed() {                # ID
     members=$(curl -fsS --max-time 10 ${here.members_url}) || exit
@@ -89,12 +94,13 @@ before_run: |
     printf %s "$members" | tr -d ' \n' | grep -qF "\"id\":\"$1\""
   }
   # belay: allow write-in-check because only acts call this function
+  note_drain() { mkdir -p /var/lib/belay && touch "/var/lib/belay/leaving-$1"; }    # ID
+  # belay: allow write-in-check because only acts call this function
   end_drain() { rm -f "/var/lib/belay/leaving-$1"; }    # ID
   remove() {                # ID FORCE. A refusal counts as success if the member is already gone
     was_noted=$([ ! -e "/var/lib/belay/leaving-$1" ] || echo yes)    # it may refuse because that drain goes on
     # StemeDB does not report a drain, so the member that orders one notes it. It does so first, because the answer may get lost.
-    # belay: allow write-in-check because only acts call this function
-    [ "$2" = true ] || { mkdir -p /var/lib/belay && touch "/var/lib/belay/leaving-$1"; } || exit
+    [ "$2" = true ] || note_drain "$1" || exit
     answer=$(post -w ' %{http_code}' -d "{\"node_id\": \"$1\", \"force\": $2}" ${here.remove_url}) || exit
     case $answer in *2??) return ;; *4??) listed "$1" || return 0 ;; esac
     case $was_noted,$answer in ,*4??) end_drain "$1" ;; esac
@@ -119,7 +125,7 @@ before_run: |
 wipe:
   allow: [/data/db, /data/wal]
 
-data_programs: [fail, public_file, check_replication, aws, post, copy_to, listed, remove, end_drain, shard, move]
+data_programs: [fail, public_file, check_replication, check_ports, aws, post, copy_to, listed, remove, note_drain, end_drain, shard, move]
 observe:
   timeout: 6s
   ask:                      # run on every member, in parallel
@@ -226,13 +232,15 @@ guards:
     evidence: '"\($target.member.sole_copies // "an unknown number of") shards have no other copy that is UP"'
   factor:
     on: remove
-    require: $target.member == null or ([$after.members[] | select(.healthy)] | length) >= $target.factor
+    require: |                # an empty node of a failed bootstrap must be able to leave
+      $target.member == null or ([$after.members[] | select(.healthy)] | length) >= $target.factor
+      or $target.member.assertion_count == 0 and ($before.members | all(.alone == true and .name != $target.name))
     because: fewer healthy members would be left than there are copies of each assertion
     evidence: '"\([$after.members[] | select(.healthy)] | length) healthy members after it, \($target.factor) copies"'
   one_drains:               # another operator does not have the journal of a paused removal
     on: [stop, remove, wipe]
     require: ($before.members | all(.name != $target.name)) or ($cluster.members | [.[].leaving[]?] as $ids | all(.name == $target.name or (.id | IN($ids[]) | not)))
-    because: another member is still leaving. Finish its removal first. If it does not drain, delete its note
+    because: another member is still leaving. Finish its removal first. If it does not drain, delete its notes
     evidence: '[$cluster.members[] | "\(.name) has /var/lib/belay/leaving-\(.leaving[]?)"] | join(", ")'
   others_serve:             # also checks how each member sees the others: a partition may be one-way
     on: [stop, remove]

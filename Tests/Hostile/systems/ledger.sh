@@ -490,3 +490,29 @@ case_files_of_the_members_that_cannot_be_read() {
   belay 4 add-node n4 --yes
   says 'systemctl is broken'
 }
+
+case_program_without_a_path_and_other_things_that_a_start_needs() {
+  start 1
+  belay 0 add-node n4 --yes
+  inventory_says n4 member
+  belay 4 backup n4 --yes --set without=./raft.json
+  says 'Give without as a path from that directory'
+  belay 0 plan backup n4 --set without=raft.json
+  on n4 "cp /var/lib/ledger/peers.json /root && sed -i -z 's/}\\s*]/},]/' /var/lib/ledger/peers.json"
+  belay 4 backup n4 --yes
+  says 'is no JSON'
+  on n4 'cat /root/peers.json > /var/lib/ledger/peers.json && mv /usr/local/bin/inferadb-ledger /root'
+  belay 4 backup n4 --yes
+  says 'its unit needs /usr/local/bin/inferadb-ledger'
+  on n1 'standin fault metrics-off'
+  belay 4,10 status
+  says 'could not check'
+  on n1 'standin heal && standin fault two-leaders n4'
+  sed -i -E 's|vars: [{][}]|vars: {metrics_url: "http://localhost:9090/metrics"}|' "$BELAY_INVENTORY"
+  words=(split-brain n4 'n1,n2,n3' --yes --approve sure --confirm 'start anew from n4 and lose what only n1,n2,n3 have')
+  belay 4 "${words[@]}"
+  says 'would compare its data with itself'
+  sed -i -E 's|vars: [{]metrics_url[^}]*[}]|vars: {}|' "$BELAY_INVENTORY"
+  belay 4 "${words[@]}"
+  says 'its unit needs /usr/local/bin/inferadb-ledger'
+}

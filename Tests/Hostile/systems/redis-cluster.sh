@@ -2245,7 +2245,7 @@ case_new_replica_that_would_push_the_old_one_away() {
   says 'n5 has no replica, so Redis may move one there'
   never_migrate n4
   # Redis lets only the replica with the lowest ID move.
-  on n7 "cd /var/lib/redis && printf '%s\n' '#!/bin/sh' 'printf \"%040d :0@0 myself,master - 0 0 0 connected\nvars currentEpoch 0 lastVoteEpoch 0\n\" 1 > /var/lib/redis/nodes.conf' > /etc/first && chmod 755 /etc/first"
+  on n7 "cd /var/lib/redis && printf '%s\n' '#!/bin/sh' 'printf \"%040d :0@0 myself,master - 0 0 0 connected\nvars currentEpoch 0 lastVoteEpoch 0\n\" 0 > /var/lib/redis/nodes.conf' > /etc/first && chmod 755 /etc/first"
   drop_in n7 first NoExecPaths= ExecStartPre=/etc/first
   redis n1 config set rdb-key-save-delay 12000
   belay 5 add-node n7 --set beside=n1 --yes

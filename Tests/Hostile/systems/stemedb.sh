@@ -754,3 +754,44 @@ case_firewall_before_a_member_that_is_no_seed() {
   belay 4 status
   says "cannot replicate to $(address n4):18182"
 }
+
+case_first_node_that_cannot_start_as_a_member() {
+  lab 1 3
+  write_data
+  on n1 'systemd-run -u other python3 -m http.server 18181'
+  eventually 20 on n1 'ss -Hltn | grep :18181'
+  belay 4 bootstrap n1 n2 n3 --yes
+  says 'another program listens on its port 18181'
+  on n1 'systemctl stop other'
+  drop_in n1 alone "ExecStartPre=/bin/sh -c '! grep -qs \"enabled = true\" /etc/stemedb/cluster.toml'"
+  belay 5,6,7 bootstrap n1 n2 n3 --yes
+  [ "$code" != 7 ] || belay 0,6 rollback last --yes --confirm 'roll back across start'
+  prints n1 running
+  data_is_whole
+}
+
+case_drain_whose_first_note_is_on_a_dead_member() {
+  start 0
+  on n1 'standin fault drain-stuck'
+  belay 7 remove-node n3 --yes --set patience=2s --deny ask
+  on n1 "systemctl stop $service"
+  eventually 60 prints 2 member_count
+  BELAY_HOME=$scratch/other belay 4 plan remove-node n1
+  says 'another member is still leaving'
+}
+
+case_lost_comma_a_lag_and_a_taken_gossip_port() {
+  start 1
+  on n3 "cp /etc/stemedb/cluster.toml /root && sed -i '/^seeds/s/\",/\"/' /etc/stemedb/cluster.toml"
+  belay 4 backup n3 --yes
+  says 'lacks a comma'
+  on n3 'cat /root/cluster.toml > /etc/stemedb/cluster.toml && standin fault metrics lag'
+  belay 4 backup n3 --yes
+  says 'n3 is behind'
+  on n3 'standin heal'
+  on n4 'systemd-run socat UDP-RECV:18183 OPEN:/dev/null'
+  eventually 20 on n4 'ss -Hlun | grep :18183'
+  belay 4 replace-node n3 --with n4 --yes
+  says 'its UDP port 18183'
+  prints 3 member_count
+}
