@@ -17,8 +17,9 @@ steps:
 
   files:                                    # a running server does not miss them. Another unit may make those in /run
     diagnose: The files that systemd needs for the next start of ${unit} exist
-    when: ($inputs.served or ($before.nodes | any(.name == $inputs.node.name and .state == "serves"))) and ($inputs.node | [.container, .pod] | all(IN(null, "")))
+    when: ($inputs.served or ($before.nodes | any(.name == $inputs.node.name and (.state == "serves" or (.spare | not))))) and ($inputs.node | [.container, .pod] | all(IN(null, "")))
     at: ${node}
+    unreachable: skip
     # belay: allow text-may-run because the value is the unit from system.yaml
     run: |
       [ -d /run/systemd/system ] || exit 0

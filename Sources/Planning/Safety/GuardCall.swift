@@ -97,8 +97,28 @@ extension Plan {
       let others = ([declared] + starts).compactMap(\.self).flatMap {
         calls(of: guards, before: $0, now: before)
       }
-      return (others + (joins ?? []))
+      return (others + (joins ?? []) + callsWithOtherData(of: forNewNodes, at: step, units))
         .filter { seen.insert([$0.declared.name, $0.effect.node.rawValue]).inserted }.map { (step.id, $0) }
+    }
+  }
+
+  /// A member that starts with other data meets the guards that also judge a new node, because these do not read its data.
+  private func callsWithOtherData(
+    of guards: [GuardRunbook], at step: PlannedStep, _ units: [NodeName: String]
+  )
+    -> [GuardCall]
+  {
+    let due = guards.filter {
+      $0.effects.contains(.start) && $0.effects.contains(where: \.addsAMember)
+        && !$0.exceptions.contains(runbook.rawValue)
+    }
+    return step.tasks.flatMap { task -> [GuardCall] in
+      guard step.isActiveAct, let node = task.place.name, let unit = units[node],
+        task.act?.starts(unit) == true,
+        before?.report(of: node)?.isSpare != true, getsOtherData(node, before: step.id)
+      else { return [] }
+      let start = PlannedEffect(kind: .start, node: node)
+      return due.map { GuardCall(declared: $0, effect: start, observation: before, hasServed: true) }
     }
   }
 

@@ -782,7 +782,7 @@ case_drain_whose_first_note_is_on_a_dead_member() {
 
 case_lost_comma_a_lag_and_a_taken_gossip_port() {
   start 1
-  on n3 "cp /etc/stemedb/cluster.toml /root && sed -i '/^seeds/s/\",/\"/' /etc/stemedb/cluster.toml"
+  on n3 "cp /etc/stemedb/cluster.toml /root && sed -i '/:18183\",/s/\",/\"/' /etc/stemedb/cluster.toml"
   belay 4 backup n3 --yes
   says 'lacks a comma'
   on n3 'cat /root/cluster.toml > /etc/stemedb/cluster.toml && standin fault metrics lag'
