@@ -85,7 +85,12 @@ extension Plan {
   )] {
     var seen: Set<[String]> = []
     // These judge the new node and not the cluster. A dead member may be removed for good before that node joins.
-    let forNewNodes = guards.filter { $0.effects.allSatisfy { $0.addsAMember || $0 == .start } }
+    // Some systems move leadership by a restart, so a guard of the start judges that too.
+    let forNewNodes = guards.filter { rule in
+      rule.effects.allSatisfy {
+        $0.addsAMember || $0 == .start || $0 == .transferLeadership && rule.effects.contains(.start)
+      }
+    }
     return steps.flatMap { step in
       let declared = step.effect.flatMap {
         $0.lateOther == nil && !getsOtherData($0.node, before: step.id) ? $0 : nil

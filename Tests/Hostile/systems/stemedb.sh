@@ -789,7 +789,7 @@ case_lost_comma_a_lag_and_a_taken_gossip_port() {
   belay 4 backup n3 --yes
   says 'n3 is behind'
   on n3 'standin heal'
-  on n4 'systemd-run socat UDP-RECV:18183 OPEN:/dev/null'
+  on n4 'systemd-run socat -u UDP-RECV:18183 OPEN:/dev/null'
   eventually 20 on n4 'ss -Hlun | grep :18183'
   belay 4 replace-node n3 --with n4 --yes
   says 'its UDP port 18183'
