@@ -47,7 +47,7 @@ import Testing
       plan.commands(of: "join") == [
         "etcdctl --endpoints=http://10.0.0.1:2379 member add n4 --learner --peer-urls=http://10.0.0.4:2380"
       ])
-    #expect(plan.commands(of: "start") == ["systemctl enable --now etcd"])
+    #expect(plan.commands(of: "start") == ["without_start_limit systemctl enable --now etcd"])
     // The member has no id before it has joined.
     #expect(
       plan.commands(of: "promote") == [

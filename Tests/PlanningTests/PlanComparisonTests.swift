@@ -36,7 +36,7 @@ import Testing
       ("a host key", "~ the recorded host key of n1 has changed", "- hostKeys: [\"A\"]"),
       ("a setting", "~ the settings of n2 in the inventory have changed", "+ variables.weight: 3"),
       ("a member", "+ member is new or changed: 55aa n5 voter", "Membership"),
-      ("an input", "~ input node was n4 and is n5", "- @n4 systemctl enable --now etcd"),
+      ("an input", "~ input node was n4 and is n5", "- @n4 without_start_limit systemctl enable --now etcd"),
       ("a file", "a file of step configure has changed on its node", "- now: no file"),
       ("a limit", "step start has changed", "- timeoutSeconds: 120"),
       ("an order", "step start would wait for configure", "after: configure"),

@@ -34,9 +34,10 @@ steps:
         [$before.members[] | select(.healthy) | .name + "=" + (.peer_url | split(",")[])] + [$inputs.node.member_name + "=" + $inputs.node.peer_url] | join(",")
       listen: |                             # clients may use another address of the machine, such as a virtual one
         ($inputs.node | if .address | test("^[0-9.]+$|:") then . else . + {address: (.listen_client_url | sub("^.*//|:[0-9]+$"; ""; "g"))} end) as $new
-        | [$before.members[] | select(.healthy) | [.listeners[]? | sub("//OWN:"; "//\($new.address):")]] as $lists
+        | ($new.listen_peer_url | sub("^[a-z]+:|[0-9]+$"; ""; "g")) as $peer_host
+        | [$before.members[] | select(.healthy) | [.listeners[]? | sub("//OWN:"; "//\($new.address):") | sub("//PEER:"; $peer_host)] | reduce .[] as $url ([]; . - [$url] + [$url])] as $lists
         | ([$before.members[] | select(.healthy)] | all(.listens_everywhere)) as $everywhere
-        | [$lists[0][]? | select(. as $url | $lists | all(index($url))) | select(test("^unix|//(127\\.|0\\.0\\.0\\.0:|\\[::1?\\])") or contains("//\($new.address):"))] as $shared
+        | [$lists[0][]? | select(. as $url | $lists | all(index($url))) | select(test("^unix|//(127\\.|0\\.0\\.0\\.0:|\\[::1?\\])") or contains("//\($new.address):") or contains($peer_host))] as $shared
         | $new | if $everywhere then ["\(.scheme)://0.0.0.0:\(.client_port)", ($shared[] | select(endswith(":\($new.client_port)") | not))]
           else [.listen_client_url] + ($shared - [.listen_client_url]) + if $shared | any(endswith("//127.0.0.1:\($new.client_port)")) then [] else ["\(.scheme)://127.0.0.1:\(.client_port)"] end
             + (.more_client_urls | split(",")) end
@@ -84,7 +85,7 @@ steps:
     act: Start and enable etcd on it
     at: ${node}
     effect: { start: "${node}" }
-    run: systemctl enable --now etcd
+    run: without_start_limit systemctl enable --now etcd
     timeout: ${patience}                    # the start returns when the new member reaches the leader
     rollback:                               # data from a failed start would block the next join
       effect: { stop: "${node}" }

@@ -26,7 +26,7 @@ steps:
     diagnose: The new node reaches every healthy member
     at: ${node}
     each: { peer: healthy }
-    run: nc -z -w 3 ${peer.address} ${peer.peer_port} && etcdctl --endpoints=${peer.client_url} endpoint status
+    run: reaches_any ${peer.peer_url} && etcdctl --endpoints=${peer.client_url} endpoint status
 
   model:                                    # the image, the mounts and all other options stay as they are
     diagnose: The manifest of a member has the `data_dir` of the inventory

@@ -45,7 +45,9 @@ steps:
     at: ["${node}", healthy]
     run: |
       all=$(settings) || exit
-      ! printf '%s\n' "$all" | grep -qiE '^[^#]*config.file[= ].?/' || all=$(printf '%s\n' "$all" | sed -nE '/^ *[a-z0-9-]+:/p')    # etcd then ignores all else
+      ! printf '%s\n' "$all" | grep -qiE '^[^#]*config.file[= ].?/' ||       # etcd then ignores all else. The file may be JSON
+        all=$(printf '%s\n' "$all" | sed -E "s/(^|[{,]) *[\"']([a-z0-9-]+): */\\n\\2: /g" | sed -nE 's/[ ,{}]+$//; /^ *[a-z0-9-]+:/p' | grep .) ||
+        fail "belay finds no settings in its config-file"
       printf '%s\n' "$all" | sed -E "s/#.*//; s/[\"']//g; / (--?[a-z]|ETCD_)/! { /^ *ETCD_[A-Z_]+=[^-]/ { s/^ +| +\$//g; s/ /_/g } }; s/([ =])(-[a-z]+-)/\\1-\\2/g; s/^ *([a-z0-9-]+): +/--\\1=/; s/(--[a-z0-9-]+) +([[:alnum:]/])/\\1=\\2/g; s/^ETCD_[A-Z_]+=--/--/; s/=(--|ETCD_)/ \\1/" |
         awk '{ for (i = 1; i <= NF; i++) if (sub(/^(--|ETCD_)/, "", $i) && $i ~ /^[a-zA-Z]/) {
             name = value = $i; sub(/=.*/, "", name); gsub(/-/, "_", name)

@@ -84,6 +84,14 @@ steps:
     expect: $steps.voters.unnamed | length == 0
     otherwise: '"The cluster also has \($steps.voters.unnamed | join(", ")), which may have newer data. Add each one to the inventory. Then keep it, or name it as lost"'
 
+  silent:                                   # the members may talk on another network than the one that belay has lost
+    diagnose: No member that belay cannot reach listens at its peer_url
+    at: ${keep}
+    each: { peer: "${lost}" }
+    run: if reaches_any ${peer.peer_url}; then echo open; else echo closed; fi
+    expect: '. == "closed" or ($cluster.nodes | any(.name == $each.name and .state == "down"))'
+    otherwise: '"\($each.name) still listens at \($each.peer_url), and may serve with the others. Repair SSH to it, or switch it off"'
+
   others:
     diagnose: Check whether the other members have their data
     needs: []

@@ -172,7 +172,7 @@ before_run: |
     if [ -z "$own" ] || printf '%s\n' "$all" | grep -v '^ *#' | grep -F -- "$1" | grep -qviE 'peer.(client.)?cert.file'; then own=${here.ca}; fi
     echo "$own"
   }
-  urls_in() { one_per_line "$2" | sed -nE "s/^[^#]*$1[=:\" ]+([^ \"]+).*/\\1/Ip" | tail -n 1; }    # NAME SETTINGS
+  urls_in() { one_per_line "$2" | sed -nE "s/, +/,/g; s/^[^#]*$1[=:\" ]+([^ \"]+).*/\\1/Ip" | tail -n 1; }    # NAME SETTINGS
   quota_of() {                # SETTINGS
     ! printf '%s\n' "$1" | grep -qiE '^[^#]*quota.backend.bytes[=: ]+.?[$]' || fail "belay cannot tell its quota. Give quota-backend-bytes as a number, without a variable"
     # Beside a config-file, etcd ignores all else. A variable with options counts only if the unit uses it.
@@ -430,6 +430,15 @@ before_run: |
     said=$(etcdctl --endpoints=${here.client_url} --command-timeout="$1" alarm list 2>&1) ||
       case $said in *'permission denied'* | *'user name is empty'*) ;; *) fail "it does not commit. Check the disks: $(printf '%s\n' "$said" | tail -n 1)" ;; esac
   }
+  without_start_limit() (     # COMMAND. etcd is ready only when it has the data, and systemd would end it after 90 s
+    if [ "$(systemctl show -P Type etcd)" = notify ]; then
+      file=/run/systemd/system/etcd.service.d/zz-belay-patience.conf
+      trap 'rm -f "$file"; systemctl daemon-reload' EXIT; trap 'exit 1' HUP INT TERM
+      # belay: allow write-in-check because only acts call this function
+      (umask 022 && mkdir -p "$${file%/*}" && printf '[Service]\nTimeoutStartSec=infinity\n' > "$file") && systemctl daemon-reload || exit
+    fi
+    "$@"
+  )
   check_spare() {
     type etcd etcdctl >/dev/null 2>&1 || fail "etcd is not installed"
     ! systemctl is-active --quiet etcd || fail "etcd is already running"
@@ -453,6 +462,9 @@ before_run: |
     [ ! -e ${here.data_dir}/member ] || fail "there is data of another membership in" ${here.data_dir}
     has_data=$(is_member) || exit
     [ "$has_data" = no ] || fail "its settings name a directory with the data of another membership. See ETCD_DATA_DIR there"
+    all=$(settings) && named=$(path_of data.dir "$(one_per_line "$all")" | tail -n 1) || exit
+    [ -z "$named" ] || [ "$(realpath -m -- "$named")" = "$(realpath -m -- ${here.data_dir})" ] ||
+      fail "its settings name $named for its data, and belay would put it into" ${here.data_dir}". Correct data_dir in the inventory, or its settings"
   }
 
 wipe:
@@ -475,7 +487,11 @@ observe:
         ! grep -qsE ": 0+:$(printf %04X ${here.client_port}) 0+:0000 0A" /proc/net/tcp /proc/net/tcp6 || echo '"Listens" : everywhere'
         # If belay cannot read the settings, etcd/check-settings refuses a new member.
         saved=$(settings 2>/dev/null)
-        echo '"Listeners" :' "$(urls_in listen.client.urls "$saved")"
+        listeners=$(urls_in listen.client.urls "$saved")
+        for own in $(case ${here.address} in (*[g-z]*) timeout 2 getent ahosts ${here.address} | cut -d ' ' -f 1 | grep -v '^127[.]' ;; esac); do    # etcd listens on no name
+          case $listeners in *"//$own:"*) listeners=$(echo "$listeners" | awk -v own="//$own:" '{ gsub(own, "//OWN:"); print }') ;; esac
+        done
+        echo '"Listeners" :' "$listeners"
         echo '"HTTP" :' "$(urls_in listen.client.http.urls "$saved")"
         numbers=$(metrics 2>/dev/null) || numbers=
         printf '%s\n' "$numbers" | sed -n 's/^etcd_server_quota_backend_bytes /"Quota" : /p' | grep . ||
@@ -532,7 +548,8 @@ observe:
                 elif $facts.Quota // "-1" | tonumber | . > 0 and . <= ($facts.DBSize | tonumber)
                 then "its data has reached its quota, so the next write raises an alarm. Compact and defragment it, or raise the quota" else null end),
               listens_everywhere: ($facts.Listens == "everywhere"), http_port: (($facts.HTTP // "") != ""),
-              listeners: [$facts.Listeners // "" | scan("[a-z]+://[^,']+") | sub("(?<scheme>https?)://localhost:"; "\(.scheme)://127.0.0.1:") | split("//\($node.address):") | join("//OWN:")],
+              listeners: [$facts.Listeners // "" | scan("[a-z]+://[^,']+") | sub("(?<scheme>https?)://localhost:"; "\(.scheme)://127.0.0.1:") | split("//\($node.address):") | join("//OWN:")
+                | split($node.peer_url | sub("^[a-z]+:|[0-9]+$"; ""; "g")) | join("//PEER:")],
               content: (if $facts.RaftAppliedIndex == $facts.RaftIndex then "revision \($facts.Revision)" else null end),
               revision: ($facts.Revision | if . == null then null else tonumber end),
               unseen: (if $facts.Reaches == null then [] else [$members[]? | select(.learner | not).id] - ($facts.Reaches | split(" ")) - [$facts.MemberID | hex] end)}

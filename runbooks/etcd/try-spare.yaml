@@ -8,7 +8,7 @@ steps:
     diagnose: The spare reaches the peer port of every healthy member
     at: ${node}
     each: { peer: healthy }
-    run: nc -z -w 3 ${peer.address} ${peer.peer_port} || fail "it cannot connect to port" ${peer.peer_port} of ${peer.name}". Check the firewall"
+    run: reaches_any ${peer.peer_url} || fail "it cannot connect to" ${peer.name} at ${peer.peer_url}". Check the firewall"
 
   empty:
     diagnose: etcd is installed there, is not running and has no data

@@ -2883,3 +2883,57 @@ case_learner_that_comes_first() {
   on "$node" 'systemctl stop etcd'
   belay 0 restart-node "$node" --yes
 }
+
+case_json_settings_another_directory_and_a_slow_first_start() {
+  start 1
+  local node
+  on n4 'echo ETCD_DATA_DIR=/srv/ssd >> /etc/default/etcd'
+  belay 4 add-node n4 --yes
+  says 'its settings name /srv/ssd'
+  on n4 'sed -i /ssd/d /etc/default/etcd'
+  for node in n1 n2 n3; do
+    on $node 'cat > /etc/etcd.yml' <<<'{"data-dir":"/var/lib/etcd/default", "max-txn-ops": 999}'
+    drop_in $node own ExecStart= 'ExecStart=/usr/bin/etcd --config-file /etc/etcd.yml'
+  done
+  belay 4 add-node n4 --yes
+  says 'has ETCD_MAX_TXN_OPS=999.'
+  for node in n1 n2 n3; do drop_in $node own; done
+  drop_in n4 slow TimeoutStartSec=4 'ExecStartPre=/bin/sleep 6'
+  belay 0 add-node n4 --yes
+  prints 4 voters
+  prints 4s on n4 'systemctl show -P TimeoutStartUSec etcd'
+}
+
+# The addresses .211 to .214 are those of a network for management, and etcd does not use them.
+case_members_with_an_address_for_management() {
+  start 1
+  local node second
+  for node in n1 n2 n3 n4; do
+    second=$(address $node | sed -E 's/[.]([0-9]+)$/.2\1/')
+    on $node "ip address add $second/24 dev \$(ip -o -4 route get $(address $node | sed 's/[0-9]*$/1/') | cut -d ' ' -f 3)"
+    sed -i -E "/^ +$node: /{s|address: \"?[0-9.]+\"?|address: $second, ssh: { host: $(address $node) }|; s|vars: [{]|&client_url: 'https://$(address $node):2379', peer_url: 'https://$(address $node):2380', |}" "$BELAY_INVENTORY"
+    [ $node = n4 ] || on $node "sed -i '/^ETCD_LISTEN_CLIENT_URLS/s|=.*|=\"https://$(address $node):2379, https://$(address $node):4001\"|' /etc/default/etcd"
+  done
+  belay 0 plan add-node n4 --verbose
+  says "https://$(address n4):4001"
+  on n1 'systemctl stop etcd'
+  for node in n2 n3; do
+    on $node "systemctl stop ssh && ip address del $(address $node | sed -E 's/[.]([0-9]+)$/.2\1/')/24 dev \$(ip -o -4 route get $(address n1) | cut -d ' ' -f 3)"
+  done
+  recover_all
+  belay 4 "${words[@]}" --yes --timeout 3s
+  says 'n2 still listens at'
+  takes_writes
+}
+
+case_second_port_of_members_with_host_names() {
+  start 1
+  local node
+  for node in n1 n2 n3 n4; do
+    on $node "echo $(address $node) $node.test >> /etc/hosts"
+    sed -i -E "/^ +$node: /{s|address: [0-9.]+|address: $node.test, ssh: { host: $(address $node) }|; s|vars: [{]|&client_url: 'https://$(address $node):2379', peer_url: 'https://$(address $node):2380', |}" "$BELAY_INVENTORY"
+    [ $node = n4 ] || on $node "ip address add 192.0.2.${node#n}/32 dev lo && echo 192.0.2.${node#n} $node.test >> /etc/hosts && sed -i '/^ETCD_LISTEN_CLIENT_URLS/s|=|=https://192.0.2.${node#n}:4001,|' /etc/default/etcd"
+  done
+  belay 0 plan add-node n4 --verbose
+  says "https://$(address n4):4001"
+}
