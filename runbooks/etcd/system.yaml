@@ -488,7 +488,7 @@ observe:
         # If belay cannot read the settings, etcd/check-settings refuses a new member.
         saved=$(settings 2>/dev/null)
         listeners=$(urls_in listen.client.urls "$saved")
-        for own in $(case ${here.address} in (*[g-z]*) timeout 2 getent ahosts ${here.address} | cut -d ' ' -f 1 | grep -v '^127[.]' ;; esac); do    # etcd listens on no name
+        for own in $(case ${here.address} in (*[a-zA-Z]*) timeout 2 getent ahosts ${here.address} | cut -d ' ' -f 1 | grep -v '^127[.]' ;; esac); do    # etcd listens on no name
           case $listeners in *"//$own:"*) listeners=$(echo "$listeners" | awk -v own="//$own:" '{ gsub(own, "//OWN:"); print }') ;; esac
         done
         echo '"Listeners" :' "$listeners"
