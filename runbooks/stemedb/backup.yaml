@@ -49,8 +49,8 @@ steps:
   serves:
     verify: It serves again, and every member sees it
     expect: |                               # a rollback cannot help another member that has failed meanwhile
-      $cluster.agreed and ($cluster.members | any(.name == $inputs.node.name and .healthy and .quorum)
-        and all(.health == "unhealthy" or .healthy and .sees["\($inputs.node.node_id)"] == "UP"))
+      $cluster.agreed and ($cluster.members | any(.name == $inputs.node.name) and all(.healthy and .whole)
+        or any(.name == $inputs.node.name and .healthy and .quorum) and all(.health == "unhealthy" or .healthy and .sees["\($inputs.node.node_id)"] == "UP"))
     otherwise: '"\($inputs.node.name) does not serve with a quorum, or a member does not see it"'
     within: ${patience}
     every: 1s

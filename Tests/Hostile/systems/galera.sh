@@ -395,7 +395,7 @@ case_settings_that_are_not_saved() {
   says 'would undo a SET GLOBAL'
   on n3 "printf '[mysqld]\nread-only\nmax_allowed_packet = 32M\n' >> $config"
   belay 0 restart-node n3 --yes
-  says 'SET GLOBAL (max_connections)'
+  says 'SET GLOBAL, or gives it the pc.weight of its files (max_connections)'
   prints 1 sql n3 'select @@read_only'
 }
 

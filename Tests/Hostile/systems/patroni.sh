@@ -554,8 +554,8 @@ case_next_leader_with_other_logins_and_custom_settings() {
 case_spare_with_a_copied_address() {
   start 1
   on n4 "sed -i 's/connect_address: $(address n4):5432/connect_address: $(address n1):5432/' $config"
-  belay 5 add-node n4 --yes
-  says 'the same connect_address'
+  belay 4 add-node n4 --yes
+  says 'Correct postgresql.listen or postgresql.connect_address'
   prints 3 member_count
 }
 
