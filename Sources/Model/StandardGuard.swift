@@ -69,10 +69,10 @@ package enum StandardGuard: String, CaseIterable, Sendable {
         cuts + " == []", because: "members that run do not reach each other. Repair the network first",
         evidence: cuts + #" | join(", ")"#)
     case .restUntroubled:
-      // The target may still take writes with its own trouble. With the same one, it is no better than the others.
+      // The target may still take writes with its own trouble. With the same one, apart from numbers, it is no better.
       let troubles =
         others
-        + #" | map(select(.healthy and .trouble and .trouble != $target.member.trouble and (.learner | not)) | "\(.name): \(.trouble)")"#
+        + #" | map(select(.healthy and .trouble and ([.trouble, $target.member.trouble // "" | gsub("[0-9]+"; "")] | .[0] != .[1]) and (.learner | not)) | "\(.name): \(.trouble)")"#
       return rule(
         on: [.stop, .remove, .wipe, .transferLeadership],
         #"($target.member | .healthy != true or .learner) or (\#(troubles)) == []"#,

@@ -32,7 +32,7 @@ before_run: |
     [ "$1" != 0 ] || return 0
     # belay: allow fixed-sleep because it takes two readings to see whether a counter grows
     sleep 1 && second=$(count) && set -- $first $second && set -- $(($3 - $1)) $(($4 - $2)) || exit
-    [ "$1" -lt 3 ] || [ $(($1 * 4)) -lt "$2" ] || echo "a quarter or more of its last writes have failed"    # without numbers: `rest_untroubled` compares the sentences
+    [ "$1" -lt 3 ] || [ $(($1 * 4)) -lt "$2" ] || echo "$1 of its last $2 writes have failed"
   }
   log() {                   # TIME, until now
     if [ -n "$pod" ]; then kubectl logs --since "$1" "$pod"
