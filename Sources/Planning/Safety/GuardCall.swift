@@ -25,7 +25,7 @@ package struct GuardCall: Sendable {
 
 /// Why the runbook of a guard refuses.
 package struct FailedCheck: Hashable, Sendable {
-  /// The name for a runbook that could not run, so that no check has been made.
+  /// Stands for all checks of a runbook that could not run.
   static let all = "all"
 
   var name: String
