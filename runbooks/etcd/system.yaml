@@ -112,7 +112,7 @@ before_run: |
     for part in $(named_programs "$(printf '%s\n' "$lines" | grep -E '(^ *|exec .*)[^ ]*etcd( |$)')"); do script_text "$part" "$2 $1" || exit; done
   )
   includes() {                # TEXT: prints the word after each `.` and `source`
-    printf '%s\n' "$1" | sed 's/#.*//' | grep -oE '(^|[;&|(){=]|\b(then|else|do|if|command|builtin)|-c) *([.]|source) +[^ ;&|)]+' | sed -E "s/.* //; s/[\"']//g"
+    printf '%s\n' "$1" | sed 's/#.*//' | grep -oE '(^|[;&|(){=]|\b(then|else|do|if|command|builtin)|-c) *([.]|source) +[^ ;&|)]+| ([.]|source) +[^/ ]?/[^ ;&|)]+' | sed -E "s/.* //; s/[\"']//g"
   }
   start_script() {            # prints each text file that the command of the unit names
     command=$(systemctl show -P ExecStart etcd) || return

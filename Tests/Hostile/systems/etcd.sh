@@ -2835,6 +2835,9 @@ case_wrappers_and_nested_includes() {
   belay 4 restart-node n1 --yes
   says 'with a quota of 1000'
   on n1 'echo ". /etc/inner" > /etc/outer && echo export ETCD_FORCE_NEW_CLUSTER=true > /etc/inner'
+  script n1 'if false; then :; elif . /etc/outer; then :; fi' 'exec /usr/bin/etcd'
+  belay 4 restart-node n1 --yes
+  says 'would remove all other members'
   script n1 '. /etc/outer' 'exec /usr/bin/etcd'
   belay 4 restart-node n1 --yes
   says 'would remove all other members'
